@@ -55,10 +55,11 @@ Choose one with make e2e WHAT=...
   charts         the charts of Nextcloud and Zammad, with stand-ins for both programs; Nextcloud's moves with its files (root); ONLY=cloud
   clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
+  sign-in        a clerk signs in at a real Keycloak, orders, changes, reports and cancels in Chromium; axe-core checks each page
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
-e2e_names = long data data-controls applications files fencing restarts update rules charts clients portal tools packages
+e2e_names = long data data-controls applications files fencing restarts update rules charts clients portal sign-in tools packages
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -66,7 +67,7 @@ Choose one with make bench WHAT=...
   etcd       the planner, and a comparison with etcd (default)
   failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
   exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10; SITES=5 takes 4 minutes
-  page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
+  page       each page of verbund ui and of a portal, with 1,000 workloads on 100 clusters, and 20,000 orders
   state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
   files      CPU time and bytes of the passes that copy a volume, beside plain rsync; FILES='10000 100000' SIZE=1000
   rules      CPU time and memory of an agent that measures PODS=1000,10000 against the default rules, beside kubectl (root)
@@ -138,6 +139,11 @@ test-clients: build
 test-portal: build
 	@.ci/prerequisites portal
 	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/portal/run $(PARTS)
+
+test-sign-in:
+	@.ci/prerequisites keycloak
+	$(with_e2e)
+	programs=$$(.ci/keycloak) && $(e2e) sign-in "$$programs"
 
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
 test-tools: prerequisites

@@ -24,7 +24,7 @@
   // Returns the text without digits, because ages change all the time and should not be highlighted.
   const textWithoutDigits = (node) => node.textContent.replace(/\d+/g, "");
   // Attributes that the browser or this script sets. Updates keep them.
-  const keptAttributes = ["open", "tabindex", "data-touched", "data-sent", "aria-disabled"];
+  const keptAttributes = ["open", "tabindex", "data-touched", "data-sent", "aria-disabled", "data-shown"];
   const drop = (node) => {
     const next = node.nextSibling;
     node.remove();
@@ -72,7 +72,7 @@
   // Adds and removes whole sections, for example when a site answers for the first time. Sections that are being edited stay.
   const arrange = (page) => {
     let last = document.getElementById("frame-lead");
-    for (const fresh of page.querySelectorAll("main > section")) {
+    for (const fresh of page.querySelectorAll("main > section, #frame-tabs")) {
       let part = document.getElementById(fresh.id);
       if (!part) {
         part = document.importNode(fresh, true);
@@ -100,6 +100,60 @@
   };
   new ResizeObserver(markScrolling).observe(document.body);
 
+  // Shows the tab that contains the element which the address names, or else the one that is shown already.
+  const showTab = () => {
+    const named = document.getElementById(location.hash.slice(1));
+    const section = named?.closest("[data-tab]") ?? document.querySelector("[data-shown]") ?? document.querySelector("[data-tab]");
+    const tab = section?.dataset.tab;
+    for (const one of document.querySelectorAll("[data-tab]")) one.toggleAttribute("data-shown", one.dataset.tab === tab);
+    for (const link of document.querySelectorAll("#frame-tabs a")) link.ariaCurrent = link.hash === `#${tab}` ? "true" : null;
+    return named;
+  };
+  const follow = () => showTab()?.scrollIntoView({ block: "nearest" });
+  addEventListener("hashchange", follow);
+  if (document.querySelector(".refusal") === null) follow();
+  document.addEventListener("click", (event) => {
+    const link = event.target.closest("#frame-tabs a, .actions a[href^='#']");
+    if (!link) return;
+    event.preventDefault();
+    history.replaceState(history.state, "", link.hash);
+    const section = showTab();
+    if (link.closest("#frame-tabs") || !section) return;
+
+    // A button in the head promises what its section has folded.
+    for (const fold of section.querySelectorAll(":scope > details:first-of-type")) fold.open = true;
+    section.tabIndex = -1;
+    (section.querySelector("textarea, input[type=text]") ?? section).focus({ preventScroll: true });
+    section.scrollIntoView({ block: "nearest" });
+  });
+
+  document.addEventListener("click", async (event) => {
+    const button = event.target.closest("button.copy");
+    if (!button) return;
+    await navigator.clipboard.writeText(button.previousElementSibling.textContent);
+    const words = button.querySelector("span");
+    button.dataset.label ??= words.textContent;
+    words.textContent = button.dataset.done;
+    setTimeout(() => { words.textContent = button.dataset.label; }, 2000);
+  });
+
+  // The server may be in another time zone than the reader.
+  const localise = (page) => {
+    const two = (number) => String(number).padStart(2, "0");
+    const { time, timeToday } = document.body.dataset;
+    for (const element of page.querySelectorAll("time")) {
+      const at = new Date(element.dateTime);
+      const clock = `${two(at.getHours())}:${two(at.getMinutes())}`;
+      element.textContent = at.toDateString() === new Date().toDateString()
+        ? timeToday.replace("TIME", `${clock}:${two(at.getSeconds())}`)
+        : time.replace("YYYY", at.getFullYear()).replace("MM", two(at.getMonth() + 1)).replace("DD", two(at.getDate())).replace("TIME", clock);
+    }
+  };
+  localise(document);
+  const zone = document.getElementById("frame-zone");
+  zone.lastElementChild.textContent = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  zone.hidden = false;
+
   const narrow = matchMedia("(max-width: 36rem)");
   const foldMenu = () => document.querySelector(".menu")?.toggleAttribute("open", !narrow.matches);
   narrow.addEventListener("change", foldMenu);
@@ -121,6 +175,7 @@
   const { still, polls } = document.querySelector("main").dataset;
   const isStill = still !== undefined;
   const show = (page) => {
+    localise(page);
     for (const part of document.querySelectorAll(isStill ? "#frame-messages, #frame-source" : "[data-live]")) {
       const fresh = page.getElementById(part.id);
       if (fresh && !busy(part)) updateKeepingFocus(part, fresh);
@@ -129,6 +184,7 @@
     if (polls !== undefined) document.querySelector("pre:not(:focus)")?.scrollTo({ top: 1e9 });
     document.title = page.title;
     arrange(page);
+    showTab();
     markScrolling();
   };
 
@@ -144,7 +200,7 @@
     if (running) { again = true; return; }
     running = true;
     try {
-      const answer = await fetch(isStill ? "/messages" : location.href, { cache: "no-store", redirect: "error" });
+      const answer = await fetch(isStill ? "/messages" : location.href, { cache: "no-store", redirect: "error", headers: { "Verbund-Update": "1" } });
       // The page of a deleted resource has status 404, but is shown like any other.
       if (answer.ok || answer.status === 404) {
         const page = new DOMParser().parseFromString(await answer.text(), "text/html");
@@ -152,8 +208,8 @@
         // The language was changed in another tab.
         else if (!busy(document.body)) location.reload();
       }
-      // A new `verbund ui` on the same port has another name.
-      showEnded(answer.status === 421);
+      // A new `verbund ui` on the same port has another name, and a portal has ended the session.
+      showEnded(answer.status === 421 || answer.status === 401);
     } catch {
       if (!leaving) showEnded(true);
     }
@@ -186,6 +242,17 @@
     history.back();
   });
 
+  // A page without a menu is for somebody who has no access.
+  if (document.querySelector(".menu") === null) return;
+  const every = (millis) => setInterval(() => { if (!document.hidden) refresh(); }, millis);
+  if (polls !== undefined) every(2000);
+  // A portal cannot hold a connection open for each page.
+  if (document.body.dataset.portal !== undefined) {
+    document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });
+    every(15000);
+    return;
+  }
+
   let changes = null;
   const listen = () => {
     if (document.hidden) { changes?.close(); changes = null; return; }
@@ -197,5 +264,4 @@
   };
   document.addEventListener("visibilitychange", listen);
   listen();
-  if (polls !== undefined) setInterval(() => { if (!document.hidden) refresh(); }, 2000);
 })();

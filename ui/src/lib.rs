@@ -1,7 +1,8 @@
-//! The web page of `verbund ui`, which runs on the user's own machine.
+//! The web page. `verbund ui` serves all of it on the user's own machine, and a portal serves a part
+//! to people who have signed in ([`hosted`]).
 //!
-//! It listens only on loopback and uses the user's context and key. A button does the same as the
-//! command, and changes are signed in this process. So no daemon has to trust a browser, and
+//! `verbund ui` listens only on loopback and uses the user's context and key. A button does the same
+//! as the command, and changes are signed in this process. So no daemon has to trust a browser, and
 //! neither keys nor passphrases leave this process.
 //!
 //! `server` keeps out other web pages and other users of this machine, and holds the live state of
@@ -11,42 +12,51 @@
 //! **Never in this crate**: the rules of an action, or a command for the log. Those are in
 //! [`verbund_operations`], which the command line uses too. Nor a listener outside loopback.
 
+pub mod hosted;
 mod html;
 mod pages;
 mod parts;
 mod routes;
 mod server;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
+use http::{HeaderMap, header};
 use parking_lot::Mutex;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::net::TcpListener;
+use verbund_api::preferred_language;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::KeyId;
-use verbund_operations::audit::RecordCache;
+use verbund_model::catalogue::OrderName;
 use verbund_texts::{Lang, in_language, t};
 
+use crate::hosted::Visitor;
 use crate::server::charts::Charts;
 use crate::server::drains::Drains;
 use crate::server::gate::Gate;
 use crate::server::kept::KeptAnswers;
-use crate::server::live::Live;
+use crate::server::live::{Known, Live};
+use crate::server::record::Record;
 use crate::server::rejections::Rejections;
 use crate::server::results::Results;
 
-/// The local web page of one user.
+/// The web page of one user.
 struct WebUi {
     context: String,
-    /// The key that signs changes.
+    /// The user's key, or the portal's.
     key: KeyId,
+    /// Reads with that key. Changes of the pages that a portal serves must use [`Self::writer`].
     client: Client,
-    /// The part of the audit log that was read so far.
-    record: RecordCache,
+    /// The person, if a portal serves the page.
+    visitor: Option<Visitor>,
+    /// The orders whose sealed parts that person has read.
+    opened: Mutex<BTreeSet<OrderName>>,
+    record: Record,
     live: Live,
-    gate: Gate,
     /// The language of the last request. Work in the background uses it.
     lang: Mutex<Lang>,
     /// The language that the user chose instead of the browser's.
@@ -78,32 +88,15 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     let Options { context, port, opens_browser, print } = options;
     // Asks for the key's passphrase here, once, so that no page has to.
     let key = client.author().await?.id();
-    let client = client.with_other_sites().await;
 
     let port = port.unwrap_or(0);
     let listener = TcpListener::bind(("127.0.0.1", port)).await.map_err(|error| {
         Failure::new(t!("ui-no-port", port = port, reason = verbund_errors::chain(&error)))
     })?;
-    let gate = Gate::new(listener.local_addr()?.port());
+    let gate = Arc::new(Gate::new(listener.local_addr()?.port()));
+    let ui = WebUi::new(context, (client, key), Arc::default(), None);
 
-    let ui = Arc::new_cyclic(|itself| WebUi {
-        context,
-        key,
-        client,
-        record: RecordCache::default(),
-        live: Live::of(key),
-        gate,
-        lang: Mutex::new(verbund_texts::lang()),
-        chosen: Mutex::default(),
-        results: Results::default(),
-        drains: Drains::default(),
-        rejections: Rejections::default(),
-        charts: Charts::default(),
-        itself: itself.clone(),
-        answers: KeptAnswers::default(),
-    });
-
-    let open = ui.gate.ticket();
+    let open = gate.ticket();
     print(&format!("{open}\n"))?;
     say(&t!("ui-open", port = listener.local_addr()?.port()));
     if opens_browser {
@@ -112,9 +105,9 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
 
     ui.spawn(|ui| async move { ui.live.follow(&ui.client).await });
     ui.spawn(|ui| async move { ui.rejections.follow(&ui).await });
-    ui.spawn(move |ui| async move { hand_out_tickets(&ui, print).await });
+    tokio::spawn(hand_out_tickets(Arc::clone(&gate), print));
     tokio::select! {
-        served = server::router::serve(&ui, listener) => served?,
+        served = server::router::serve(&ui, gate, listener) => served?,
         _ = tokio::signal::ctrl_c() => {}
     }
     Ok(Exit::Ok)
@@ -122,10 +115,10 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
 
 /// Prints a new address whenever the user presses Enter, since each address admits only one
 /// browser.
-async fn hand_out_tickets(ui: &WebUi, print: fn(&str) -> Result<(), Failure>) {
+async fn hand_out_tickets(gate: Arc<Gate>, print: fn(&str) -> Result<(), Failure>) {
     let mut lines = BufReader::new(tokio::io::stdin()).lines();
     while let Ok(Some(_)) = lines.next_line().await {
-        if print(&format!("{}\n", ui.gate.ticket())).is_err() {
+        if print(&format!("{}\n", gate.ticket())).is_err() {
             return;
         }
     }
@@ -147,6 +140,41 @@ fn browse(address: &str) {
 }
 
 impl WebUi {
+    fn new(
+        context: String,
+        (client, key): (Client, KeyId),
+        known: Arc<Known>,
+        visitor: Option<Visitor>,
+    ) -> Arc<Self> {
+        // A portal has a thousand users.
+        let answers = KeptAnswers::new(if visitor.is_some() { 8 } else { 50 });
+
+        Arc::new_cyclic(|itself| Self {
+            context,
+            key,
+            client,
+            visitor,
+            opened: Mutex::default(),
+            record: Record::default(),
+            live: Live::new(key, known),
+            lang: Mutex::new(verbund_texts::lang()),
+            chosen: Mutex::default(),
+            results: Results::default(),
+            drains: Drains::default(),
+            rejections: Rejections::default(),
+            charts: Charts::default(),
+            itself: itself.clone(),
+            answers,
+        })
+    }
+
+    /// Returns the language in which to answer a request.
+    fn language(&self, headers: &HeaderMap) -> Lang {
+        let browser =
+            headers.contains_key(header::ACCEPT_LANGUAGE).then(|| preferred_language(headers));
+        self.chosen.lock().or(browser).unwrap_or_else(verbund_texts::lang)
+    }
+
     /// Runs work in the background, in the language of the last request.
     fn spawn<F>(&self, work: impl FnOnce(Arc<Self>) -> F + Send + 'static)
     where

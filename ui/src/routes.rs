@@ -6,20 +6,24 @@ use crate::pages::members::{
     admissions, coordinators, evidence, exceptions, exclusion, hand_over, people, proposals,
     signing, suspensions, tasks,
 };
-use crate::pages::services::{catalogue, order_form, orders, statements};
+use crate::pages::services::{
+    catalogue, home, offer_form, order, order_form, order_review, order_steps, orders, statements,
+};
 use crate::pages::sites::{clusters, rules, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
     changes, drain, drills, files, list, logs, moves, new_workload, secrets, workload,
 };
 use crate::pages::{self, administration, audit};
+use crate::parts::me::Me;
 use crate::server::handlers::{Forms, Pages};
 
 /// Returns the routes for all methods but POST.
 #[rustfmt::skip]
 pub fn pages() -> Pages {
     Pages::default()
-        .at("/", async |ui, [], _| overview::page(&ui).await)
+        .at("/", async |ui, [], _| if Me::of(&ui).is_only_customer() { home::page(&ui) } else { overview::page(&ui).await })
+        .at("/overview", async |ui, [], _| overview::page(&ui).await)
         .at("/search", async |ui, [], query| search::page(&ui, &query))
         .at("/todo", async |ui, [], _| todo::page(&ui).await)
         .at("/administration", async |_, [], _| administration::page())
@@ -73,9 +77,10 @@ pub fn pages() -> Pages {
         // Services
         .at("/catalogue", async |ui, [], query| catalogue::list(&ui, &query))
         .at("/catalogue/{name}", async |ui, [name], _| catalogue::one(&ui, &name).await)
-        .at("/catalogue/{name}/order", async |ui, [name], query| order_form::placing(&ui, &name, &query).await)
+        .at("/catalogue/{name}/order", async |ui, [name], query| order_form::placing(&ui, &name, &query))
+        .at("/offer", async |ui, [], query| offer_form::page(&ui, &query))
         .at("/orders", async |ui, [], query| orders::list(&ui, &query))
-        .at("/orders/{name}", async |ui, [name], _| orders::one(&ui, &name).await)
+        .at("/orders/{name}", async |ui, [name], _| order::page(&ui, &name).await)
         .at("/orders/{name}/change", async |ui, [name], query| order_form::changing(&ui, &name, &query).await)
         .at("/statements", async |ui, [], query| statements::list(&ui, &query))
         .at("/statements/{name}", async |ui, [name], _| statements::one(&ui, &name))
@@ -148,9 +153,12 @@ pub fn forms() -> Forms {
         .at("/apply/do", async |ui, [], form| editor::apply(&ui, &form).await)
 
         // Services
+        .at("/offer", async |ui, [], form| offer_form::look(&ui, &form).await)
+        .at("/offer/delivery", async |ui, [], form| offer_form::delivery_file(&ui, &form))
         .at("/order-key", async |ui, [], form| orders::set_up_key(&ui, &form).await)
-        .at("/orders", async |ui, [], form| order_form::submit(&ui, &form).await)
-        .at("/orders/{name}/{step}", async |ui, [name, step], form| orders::act(&ui, &name, &step, &form).await)
+        .at("/orders", async |ui, [], form| order_review::submit(&ui, &form).await)
+        .at("/orders/review", async |ui, [], form| order_review::review(&ui, &form).await)
+        .at("/orders/{name}/{step}", async |ui, [name, step], form| order_steps::act(&ui, &name, &step, &form).await)
         .at("/statements", async |ui, [], form| statements::file(&ui, &form).await)
 }
 

@@ -9,15 +9,14 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use tokio::time::timeout;
 use verbund_api::Status;
-use verbund_keys::KeyLabel;
 use verbund_kit::api::{ApiEndpoint, Watch, log_in};
-use verbund_kit::market::{DELIVERY, ENTRY, ORDER, TEMPLATE};
 use verbund_kit::placements::Placed;
 use verbund_testbed::run;
 use verbund_tls::LiveIdentity;
 
-use crate::desk::{COORDINATOR, CUSTOMER, OWNER};
+use crate::desk::{COORDINATOR, OWNER};
 use crate::schedule::{Act, SiteNumber};
+use crate::shop::Shop;
 use crate::world::{World, organisation};
 
 /// How long a stream of an excluded site may stay open after the exclusion (I7).
@@ -190,47 +189,11 @@ fn replace_node(world: &mut World, site: SiteNumber) -> Result<()> {
 
 /// Orders the demo's service. The provider delivers it while the next fault hits.
 fn order(world: &mut World) -> Result<()> {
-    if world.orders.is_empty() {
-        open_market(world)?;
-    }
-
     let name = format!("order-{}", world.orders.len() + 1);
-    let file = world.desk.file("order.yaml", &ORDER.replace("melde-db", &name))?;
-    world.desk.insist(CUSTOMER, world.any_node()?, &format!("apply -f {file}"))?;
+    let shop = world.shop.take().map_or_else(|| Shop::open(world), Ok)?;
+    world.shop.insert(shop).order(&name)?;
 
     world.workloads.insert(name.clone(), 1);
     world.orders.push(name);
-    world.revive_provider()
-}
-
-fn open_market(world: &mut World) -> Result<()> {
-    let (desk, at) = (&world.desk, world.any_node()?);
-    let (key, role) = (desk.new_key(CUSTOMER, KeyLabel::User)?, "cloud-service-kunde");
-    let (entry, template) =
-        (desk.file("entry.yaml", ENTRY)?, desk.file("template.yaml", TEMPLATE)?);
-    let value = desk.file("value", "app")?;
-    desk.file("delivery.yaml", DELIVERY)?;
-
-    for (person, line) in [
-        (
-            COORDINATOR,
-            format!(
-                "create org {CUSTOMER} --display-name Kiel --role {role} --administrator admin --administrator-key {key}"
-            ),
-        ),
-        (CUSTOMER, format!("create role admin {role} --org {CUSTOMER}")),
-        (CUSTOMER, "create order-key".to_owned()),
-        (OWNER, format!("create role admin cloud-service-anbieter --org {OWNER}")),
-        (OWNER, "create order-key".to_owned()),
-        (OWNER, format!("apply --org {OWNER} -f {entry} -f {template}")),
-        (
-            OWNER,
-            format!(
-                "secret set zugang --workload postgresql-muster --yes --from-file username={value} --from-file password={value}"
-            ),
-        ),
-    ] {
-        desk.insist(person, at, &line)?;
-    }
     Ok(())
 }

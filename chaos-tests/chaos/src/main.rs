@@ -19,6 +19,7 @@ mod interrupt;
 mod load;
 mod machine;
 mod run;
+mod shop;
 mod world;
 
 use std::fs;

@@ -126,7 +126,7 @@ pub enum Act {
     Timings(u32),
     /// A node of the site loses its disk, and is replaced.
     Replace(SiteNumber),
-    /// A customer orders a service.
+    /// A clerk orders a service at a portal.
     Order,
     /// All other sites lose their nodes, and the federation is founded again from this site's
     /// shorter log.

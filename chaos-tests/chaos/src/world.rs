@@ -13,12 +13,13 @@ use tokio::runtime::Handle;
 use verbund_kit::api::Connection;
 use verbund_kit::{Author, Cluster, metrics};
 use verbund_model::resource::Millis;
-use verbund_testbed::{Process, Space, Testbed};
+use verbund_testbed::{Space, Testbed};
 
-use crate::desk::{Desk, OWNER};
+use crate::desk::Desk;
 use crate::load::{self, History, Load, TRY};
 use crate::machine::{METRICS, Machine};
 use crate::schedule::SiteNumber;
+use crate::shop::Shop;
 
 /// The zone in which each workload has its name.
 pub const ZONE: &str = "dvc.example";
@@ -62,8 +63,8 @@ pub struct World {
     /// The number of active copies that each workload should have. Those of orders are included.
     pub workloads: BTreeMap<String, usize>,
     pub orders: Vec<String>,
-    /// `verbund order serve`, from the first order on.
-    pub provider: Option<Process>,
+    /// From the first order on.
+    pub shop: Option<Shop>,
     pub record: Record,
     has_delay: bool,
     shim_library: PathBuf,
@@ -157,25 +158,6 @@ impl World {
         if let Some(load) = self.load.take() {
             self.record.histories.push((self.runtime.block_on(load.stop()), kept));
         }
-    }
-
-    /// Starts `order serve` if there are orders and it does not run. It ends when it loses its site
-    /// or the quorum.
-    pub fn revive_provider(&mut self) -> Result<()> {
-        if self.orders.is_empty() || self.provider.as_ref().is_some_and(Process::is_alive) {
-            return Ok(());
-        }
-
-        let (context, delivery) =
-            (self.desk.context(OWNER, self.first_node(1)?)?, self.desk.path("delivery.yaml"));
-        let mut command =
-            self.desk.cli.command(&["--context", &context, "order", "serve", "-f", &delivery]);
-        self.provider = Some(Process::spawn(
-            "order serve",
-            &mut command,
-            &self.testbed.directory().join("provider.log"),
-        )?);
-        Ok(())
     }
 }
 

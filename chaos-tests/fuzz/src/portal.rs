@@ -1,6 +1,6 @@
-//! Requests to the portal: their login, their query and their body.
+//! Requests to the portal: their login, cookie and token, their query and their body.
 
-use data_encoding::BASE64;
+use data_encoding::{BASE64, BASE64URL_NOPAD};
 use futures::FutureExt as _;
 use http::header::{ACCEPT_LANGUAGE, AUTHORIZATION, CONTENT_TYPE};
 use http::{HeaderMap, HeaderValue, Request};
@@ -26,6 +26,7 @@ pub fn target() -> Target {
         json!({"unit": "backup", "quantity": "1.5", "month": "2027-04"}),
         json!({"name": "slow", "order": "db", "text": "slow answers"}),
         json!({"service_id": "a", "plan_id": "b", "parameters": {"instances": 2}}),
+        json!({"text": "it is fast again", "closes": true}),
     ];
     let queries = queries.map(|query| format!("/v1/orders?{query}\n\n\n"));
     let bodies = bodies.map(|body| {
@@ -37,8 +38,14 @@ pub fn target() -> Target {
     };
     let login =
         Target::new([format!("Basic {}", BASE64.encode(b"shop:secret")).into_bytes()], login);
+    let back = Target::new([b"/orders/db?tab=1".to_vec(), b"/\\/a.example".to_vec()], way_back);
+    let token = Target::new([b"e30.eyJpc3MiOiJhIn0.AA".to_vec()], token);
     Target::one_of(
-        (0..).zip(queries.into_iter().chain(bodies)).map(of_type).chain([login]).collect(),
+        (0..)
+            .zip(queries.into_iter().chain(bodies))
+            .map(of_type)
+            .chain([login, back, token])
+            .collect(),
     )
 }
 
@@ -80,4 +87,21 @@ fn login(input: &[u8]) -> bool {
         format!("{name}:{password}").into_bytes()
     );
     true
+}
+
+/// After a sign-in, a browser stays on the portal, whichever address its cookie names.
+fn way_back(input: &[u8]) -> bool {
+    let _any = fuzzing::return_address(&String::from_utf8_lossy(input));
+    let cookie = format!("a.{}.{}", u64::MAX, BASE64URL_NOPAD.encode(input));
+    let Some(back) = fuzzing::return_address(&cookie) else { return false };
+
+    // Browsers drop tabs and line ends, and read a backslash as a slash.
+    let read = back.replace(['\t', '\r', '\n'], "").replace('\\', "/");
+    assert!(read.starts_with('/') && !read.starts_with("//"), "{back:?}");
+    true
+}
+
+fn token(input: &[u8]) -> bool {
+    let claims = fuzzing::unchecked_claims(&String::from_utf8_lossy(input));
+    claims.inspect(|claims| assert!(claims.is_object())).is_some()
 }

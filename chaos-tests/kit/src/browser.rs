@@ -36,6 +36,11 @@ const FOCUS: &str = r#"
     if (place.bottom <= 0 || place.top >= innerHeight) return "out of sight: " + about;
     return at.matches(SELECTOR) ? "there" : "on";
 "#;
+/// A script that returns the selector of the tab that hides an element, if one does.
+const HIDING_TAB: &str = r#"
+    const section = document.querySelector(SELECTOR)?.closest("[data-tab]:not([data-shown])");
+    return section && `#frame-tabs [href='#${section.dataset.tab}']`;
+"#;
 /// Key of an element's id in answers (WebDriver, 11).
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
@@ -69,12 +74,17 @@ impl Ui {
         Ok(Self { process, ticket, port })
     }
 
-    /// Returns the end of its log.
     #[must_use]
     pub fn pid(&self) -> u32 {
         self.process.id().pid
     }
 
+    #[must_use]
+    pub fn is_alive(&self) -> bool {
+        self.process.is_alive()
+    }
+
+    /// Returns the end of its log.
     #[must_use]
     pub fn log(&self) -> String {
         self.process.log_tail()
@@ -131,6 +141,12 @@ impl Drop for Browser {
 impl Browser {
     /// Opens the page of one user.
     pub async fn open(cli: &UserCli, ui: &Ui) -> Result<Self> {
+        let mut browser = Self::start(cli, "en").await?;
+        browser.visit(ui).await.map(|()| browser)
+    }
+
+    /// Starts a browser that prefers a language.
+    pub async fn start(cli: &UserCli, language: &str) -> Result<Self> {
         let port = Ports::free()?;
         let mut command = std::process::Command::new("chromedriver");
         command.arg(format!("--port={port}")).env("HOME", cli.path("browser"));
@@ -139,16 +155,14 @@ impl Browser {
                 .context("Chromium's driver is missing: .ci/prerequisites installs it")?;
         let downloads = cli.path("downloads").display().to_string();
         let wanted = json!({ "capabilities": { "alwaysMatch": { "goog:chromeOptions": {
-            "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1280,1000"],
+            "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1280,1000",
+                format!("--accept-lang={language}")],
             "prefs": { "download.default_directory": downloads },
         } } } });
         let begin = || call(port, "POST", "/session", &wanted);
         let (begun, _) = until_async("a browser", TIMEOUT, begin).await?;
         let session = begun["sessionId"].as_str().context("a session has an id")?.to_owned();
-        let base = format!("http://{}", ui.host());
-        let browser = Self { port, session, base, _driver: driver };
-        browser.go_to(&ui.ticket).await?;
-        Ok(browser)
+        Ok(Self { port, session, base: String::new(), _driver: driver })
     }
 
     async fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value> {
@@ -163,6 +177,12 @@ impl Browser {
     pub async fn visit(&mut self, ui: &Ui) -> Result<()> {
         self.base = format!("http://{}", ui.host());
         self.go_to(&ui.ticket).await
+    }
+
+    /// Opens a portal.
+    pub async fn visit_portal(&mut self, url: &str) -> Result<()> {
+        url.clone_into(&mut self.base);
+        self.go("/").await
     }
 
     /// Continues with a user whose page was open in this window before.
@@ -227,6 +247,34 @@ impl Browser {
         self.command("POST", &format!("/element/{element}/click"), &json!({})).await.map(drop)
     }
 
+    /// Clicks the first visible link or button that begins with this text, once there is one.
+    pub async fn choose(&self, text: &str) -> Result<()> {
+        let script = format!(
+            "return [...document.querySelectorAll('a, button, summary')]\
+             .find((one) => one.checkVisibility() && one.innerText.trim().startsWith({})) ?? document.body.innerText",
+            json!(text)
+        );
+        let click = || async {
+            let found = self.run(&script).await?;
+            let element =
+                found[ELEMENT].as_str().with_context(|| format!("the page says {found}"))?;
+            self.command("POST", &format!("/element/{element}/click"), &json!({})).await
+        };
+        until_async(&format!("a button {text:?}"), TIMEOUT, click).await.map(drop)
+    }
+
+    /// Returns the problems that axe-core finds on the open page. `axe` is its source code.
+    pub async fn barriers(&self, axe: &str) -> Result<Vec<Value>> {
+        self.run(axe).await?;
+
+        let rules = r#"["wcag2a","wcag2aa","wcag21a","wcag21aa","wcag22aa","best-practice"]"#;
+        let script = format!(
+            "const done = arguments[0]; axe.run(document, {{ runOnly: {rules} }}).then((found) => \
+             done(found.violations.map((one) => [one.id, one.help, one.nodes[0].html])))"
+        );
+        Ok(serde_json::from_value(self.run_async(&script).await?)?)
+    }
+
     /// Types into a field. For a file field, `text` is the path of the file.
     pub async fn fill(&self, selector: &str, text: &str) -> Result<()> {
         let element = self.find(selector).await?;
@@ -249,6 +297,10 @@ impl Browser {
     /// Moves the focus to an element with Tab alone. Fails if it cannot be reached, or if the focus
     /// is invisible or jumps back on the way.
     pub async fn tab_to(&self, selector: &str) -> Result<()> {
+        if let Some(tab) = self.hiding_tab(selector).await? {
+            Box::pin(self.enter(&tab)).await?;
+        }
+
         let script = FOCUS.replace("SELECTOR", &json!(selector).to_string());
         for _ in 0..TABS {
             self.press(TAB).await?;
@@ -297,7 +349,21 @@ impl Browser {
         Ok(data_encoding::BASE64.decode(picture["data"].as_str().unwrap_or_default().as_bytes())?)
     }
 
+    /// Finds an element, and opens its tab as a user would.
     async fn find(&self, selector: &str) -> Result<String> {
+        if let Some(tab) = self.hiding_tab(selector).await? {
+            let tab = self.element(&tab).await?;
+            self.command("POST", &format!("/element/{tab}/click"), &json!({})).await?;
+        }
+        self.element(selector).await
+    }
+
+    async fn hiding_tab(&self, selector: &str) -> Result<Option<String>> {
+        let tab = self.run(&HIDING_TAB.replace("SELECTOR", &json!(selector).to_string())).await?;
+        Ok(tab.as_str().map(str::to_owned))
+    }
+
+    async fn element(&self, selector: &str) -> Result<String> {
         let found = self
             .command("POST", "/element", &json!({ "using": "css selector", "value": selector }))
             .await?;

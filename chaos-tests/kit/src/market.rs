@@ -102,9 +102,15 @@ impl Market<'_> {
             provider,
             &format!("secret set zugang --workload postgresql-muster --yes {values}"),
         )?;
-        let file = self.file("delivery.yaml", delivery)?;
+        self.file("delivery.yaml", delivery)?;
+        self.start_serving()
+    }
+
+    /// Starts `order serve` again, after [`Self::serve`].
+    pub fn start_serving(&self) -> Result<Process> {
+        let file = self.0.cli.path("delivery.yaml").display().to_string();
         let mut command =
-            self.0.cli.command(&["--context", provider, "order", "serve", "-f", &file]);
+            self.0.cli.command(&["--context", self.provider(), "order", "serve", "-f", &file]);
         Process::spawn("order serve", &mut command, &self.0.cli.path("serve.log"))
     }
 

@@ -29,6 +29,7 @@ mod federation;
 pub mod fencing;
 mod interrupt;
 mod interval;
+pub mod keycloak;
 mod kubernetes;
 pub mod operator;
 mod ordering;

@@ -36,7 +36,7 @@ pub use conditional::IDEMPOTENCY_KEY;
 pub use description::openapi;
 pub use language::{Localised, preferred_language, size};
 pub use layer::VERBUND_REQUEST;
-pub use page::{DEFAULT_LIMIT, MAX_LIMIT};
+pub use page::{Continue, DEFAULT_LIMIT, MAX_LIMIT};
 pub use port::{Federation, ReadState, View};
 pub use problem::{PROBLEM_TYPE, Problem, ProblemDocument, ProblemKind};
 pub use routes::planning::Move;

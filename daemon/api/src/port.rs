@@ -175,6 +175,7 @@ pub trait ReadState: Send + Sync {
     /// Returns up to `limit` resources of a kind, ordered by name, after the name `after` (which
     /// need not exist).
     fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource>;
+    /// Returns a registered key, or that of a sign-in.
     fn key(&self, id: &KeyId) -> Option<RegisteredKey>;
     /// Returns the key's session with the highest number; `None` if it never had one.
     fn session(&self, key: &KeyId) -> Option<SessionInfo>;
@@ -375,6 +376,8 @@ pub struct CertificateOrder {
     pub owner: KeyOwner,
     /// The registered key that signed the request.
     pub key: KeyId,
+    /// The end of the sign-in, if the key is that of one. The certificate must not outlast it.
+    pub until: Option<Millis>,
 }
 
 /// A certificate that a site issued.

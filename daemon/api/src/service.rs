@@ -134,14 +134,11 @@ pub fn check_reader(name: &UserId, state: &dyn ReadState) -> Result<(), Problem>
         .then(|| format!("{digits:0<64}").parse::<Hash>().ok())
         .flatten();
     let key = first.and_then(|first| {
-        let exact = state.key(&verbund_model::KeyId(first));
-        exact.or_else(|| {
-            let next = state.list(Kind::Key, Some(&first.to_string()), 1).pop()?;
-            next.metadata
-                .name
-                .starts_with(digits)
-                .then(|| state.key(&next.metadata.name.parse().ok()?))
-                .flatten()
+        let next = |kind| state.list(kind, Some(&first.to_string()), 1).pop();
+        state.key(&verbund_model::KeyId(first)).or_else(|| {
+            let mut all = [Kind::Key, Kind::SignIn].into_iter().filter_map(next);
+            let found = all.find(|one| one.metadata.name.starts_with(digits))?;
+            state.key(&found.metadata.name.parse().ok()?)
         })
     });
     match key {

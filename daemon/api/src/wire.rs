@@ -17,7 +17,8 @@ use verbund_model::{
 use crate::port::SessionInfo;
 
 /// The kinds that the last release does not know.
-const LATER_KINDS: [Kind; 3] = [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy];
+const LATER_KINDS: [Kind; 5] =
+    [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent];
 
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a
 /// kind that they do not know, so later kinds are sent only on request.

@@ -14,8 +14,7 @@ use verbund_model::view::Kind;
 use verbund_texts::t;
 
 use super::read::escape;
-use super::routes::Routes;
-use super::{ApiError, Client, Http, from_resource, now};
+use super::{ApiError, Client, Http, from_resource};
 use crate::failure::Failure;
 
 const LIVE: &str = "/v1/directives/live";
@@ -68,7 +67,7 @@ impl Client {
     /// Returns every site of the context, each with a connection of its own.
     #[must_use]
     pub fn endpoints(&self) -> Vec<SiteEndpoint> {
-        let each = Routes::each(&self.context, now());
+        let each = self.routes.each();
         each.into_iter()
             .map(|(site, routes)| SiteEndpoint { site, http: Http::new(Arc::new(routes), None) })
             .collect()

@@ -119,7 +119,9 @@ impl ApiError {
             },
         };
 
-        let mut failure = Failure::new(format!("{tried}: {self}")).exit_with(exit);
+        let mut failure = Failure::new(format!("{tried}: {self}"))
+            .exit_with(exit)
+            .unreachable(matches!(self, Self::Unreachable(_) | Self::Broken(_)));
         if let Some(kind) = self.kind().or(self.is_passing().then_some(ProblemKind::NoQuorum)) {
             failure = failure.of_kind(kind);
         }

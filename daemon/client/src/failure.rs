@@ -14,12 +14,19 @@ pub struct Failure {
     problem: String,
     remedy: Option<String>,
     kind: Option<ProblemKind>,
+    is_unreachable: bool,
 }
 
 impl Failure {
     /// Creates a failure. `problem` describes the attempt and the problem.
     pub fn new(problem: impl Into<String>) -> Self {
-        Self { exit: Exit::Error, problem: problem.into(), remedy: None, kind: None }
+        Self {
+            exit: Exit::Error,
+            problem: problem.into(),
+            remedy: None,
+            kind: None,
+            is_unreachable: false,
+        }
     }
 
     /// Creates a failure for an invalid command line.
@@ -35,7 +42,13 @@ impl Failure {
     /// Creates a failure that prints nothing and exits with 0.
     #[must_use]
     pub const fn silent() -> Self {
-        Self { exit: Exit::Ok, problem: String::new(), remedy: None, kind: None }
+        Self {
+            exit: Exit::Ok,
+            problem: String::new(),
+            remedy: None,
+            kind: None,
+            is_unreachable: false,
+        }
     }
 
     /// Sets the remedy.
@@ -71,6 +84,25 @@ impl Failure {
     #[must_use]
     pub const fn kind(&self) -> Option<ProblemKind> {
         self.kind
+    }
+
+    /// Notes whether no site has answered at all.
+    #[must_use]
+    pub(crate) const fn unreachable(mut self, is_unreachable: bool) -> Self {
+        self.is_unreachable = is_unreachable;
+        self
+    }
+
+    /// Returns true if no site has answered. The federation itself may have a quorum.
+    #[must_use]
+    pub const fn is_unreachable(&self) -> bool {
+        self.is_unreachable
+    }
+
+    /// Returns true if the federation could not answer, and may do so later.
+    #[must_use]
+    pub fn is_passing(&self) -> bool {
+        self.kind.is_some_and(|kind| kind.status().is_server_error())
     }
 
     /// Returns the problem without the remedy.

@@ -1,10 +1,10 @@
 //! Learns the federation's other sites, which are asked when the pinned one does not answer.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
 use ::http::Method;
-use tokio::sync::Mutex;
 use verbund_api::wire::ResourceList;
 use verbund_api::{MAX_LIMIT, VERBUND_INDEX};
 use verbund_identity::TrustDomain;
@@ -12,15 +12,17 @@ use verbund_model::resource::{API_NETWORK, Federation, Node, NodeStanding, Site}
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, SiteName};
 use verbund_texts::t;
-use verbund_tls::Pin;
+use verbund_tls::{LiveIdentity, Pin};
 
 use super::read::escape;
 use super::{Client, Http, Routes, from_resource, now, say};
-use crate::context::{Contexts, Learned, Needed, OtherSite};
+use crate::context::{Context, Contexts, Learned, Needed, OtherSite};
 use crate::failure::Failure;
 
 /// The timeout for learning, which follows the user's own request.
 const TIMEOUT: Duration = Duration::from_secs(2);
+/// How often a process that keeps running checks whether it must learn again.
+const INTERVAL: Duration = Duration::from_secs(2);
 
 /// A new trust anchor of the site, which has replaced the pinned one. The site proves the
 /// replacement with a link that the pinned anchor has signed. Following it is safe. The holder of
@@ -37,100 +39,110 @@ impl Client {
     /// while that has a quorum, because a learned site must not add other sites. Ignores errors,
     /// and then keeps the known sites.
     pub async fn keep_learning(&self) {
-        let known = self.context.learned.as_ref();
-        let changed = |learned: &Learned| self.routes.directory() > learned.index;
-        if known.is_none_or(|learned| learned.is_due(now()) || changed(learned)) {
-            self.learn_within(TIMEOUT).await;
+        if !self.routes.is_proven() || !self.is_due(&self.context) {
+            return;
+        }
+        if let Ok(Some(identity)) = self.cached_identity() {
+            self.learn_within(&self.context, identity, TIMEOUT).await;
         }
     }
 
-    async fn learn_within(&self, timeout: Duration) {
-        if !self.routes.is_proven() {
-            return;
+    /// Like [`Client::keep_learning`], for a process that runs for a long time. It uses the sites at
+    /// once, even if the context's file cannot be written, and repeats an attempt that has failed.
+    pub async fn follow_sites(&self) -> Infallible {
+        let (mut context, mut has_learned) = (self.context.clone(), false);
+
+        loop {
+            if (!has_learned || self.is_due(&context))
+                && let Ok(identity) = self.identity().await
+                && let Some(next) =
+                    self.learn_within(&context, identity, self.unreachable_deadline).await
+            {
+                self.routes.replace(&next, now());
+                (context, has_learned) = (next, true);
+            }
+            tokio::time::sleep(INTERVAL).await;
         }
-        let Ok(Ok((learned, moved))) = tokio::time::timeout(timeout, self.learn()).await else {
-            return;
+    }
+
+    fn is_due(&self, context: &Context) -> bool {
+        let is_old = |known: &Learned| known.is_due(now()) || self.routes.directory() > known.index;
+        context.learned.as_ref().is_none_or(is_old)
+    }
+
+    /// Returns a context with the sites that its pinned site reports.
+    async fn learn_within(
+        &self,
+        context: &Context,
+        identity: Arc<LiveIdentity>,
+        timeout: Duration,
+    ) -> Option<Context> {
+        let (learned, moved) =
+            tokio::time::timeout(timeout, learn(context, identity)).await.ok()?.ok()?;
+        let update = |known: &mut Context| {
+            known.learn(context, learned.clone());
+            let follows = moved.as_ref().filter(|_| known.pin == context.pin);
+            known.pin = follows.map_or(known.pin, |moved| moved.pin);
+            follows.is_some()
         };
 
         // Another process may have replaced or removed the context in the meantime, or the file may
         // not be writable.
         let followed = Contexts::change(&self.paths.contexts(), |contexts| {
-            let Some(context) = contexts.contexts.get_mut(&self.name) else { return Ok(false) };
-            context.learn(&self.context, learned);
-            let follows = moved.as_ref().filter(|_| context.pin == self.context.pin);
-            context.pin = follows.map_or(context.pin, |moved| moved.pin);
-            Ok(follows.is_some())
+            Ok(contexts.contexts.get_mut(&self.name).is_some_and(update))
         });
-
-        if let (Ok(true), Some(Moved { site, pin })) = (followed, moved) {
+        if let (Ok(true), Some(Moved { site, pin })) = (followed, &moved) {
             let (site, pin) = (site.to_string(), pin.to_string());
             say(&t!("context-follows", site = site, context = self.name.as_str(), pin = pin));
         }
+
+        let mut next = context.clone();
+        update(&mut next);
+        Some(next)
     }
+}
 
-    /// Learns the other sites now, and returns a client that uses them. Commands that end soon
-    /// learn at their end instead. Returns the same client if no site answers.
-    pub async fn with_other_sites(self) -> Self {
-        if self.status().await.is_err() {
-            return self;
+async fn learn(
+    context: &Context,
+    identity: Arc<LiveIdentity>,
+) -> Result<(Learned, Option<Moved>), Failure> {
+    let routes = Arc::new(Routes::pinned(context));
+    let http = Http::new(Arc::clone(&routes), Some(identity));
+
+    let (federations, index) = all(&http, Kind::Federation).await?;
+    let federation: Federation =
+        from_resource(federations.first().ok_or_else(|| Failure::internal(""))?)?;
+    let (sites, _) = all(&http, Kind::Site).await?;
+    let (nodes, _) = all(&http, Kind::Node).await?;
+    let nodes = nodes.iter().map(from_resource).collect::<Result<Vec<Node>, Failure>>()?;
+
+    let (mut others, mut moved) = (Vec::new(), None);
+    for resource in &sites {
+        let site: Site = from_resource(resource)?;
+        let pins = site.anchors.iter().map(|anchor| Ok(Pin::of_certificate(&anchor.0)?.0));
+        let pins = pins.collect::<Result<Vec<_>, Failure>>()?;
+        if pins.contains(&context.pin) || !site.standing.is_member() {
+            continue;
         }
-        self.learn_within(self.unreachable_deadline).await;
-        let stored = Contexts::read(&self.paths.contexts())
-            .ok()
-            .and_then(|mut all| all.contexts.remove(&self.name));
-        let Some(context) = stored.filter(|stored| stored.federation == self.context.federation)
-        else {
-            return self;
-        };
-        Self {
-            routes: Arc::new(Routes::of(&context, now())),
-            reader: Mutex::new(None),
-            context,
-            ..self
-        }
-    }
-
-    async fn learn(&self) -> Result<(Learned, Option<Moved>), Failure> {
-        let identity = self.cached_identity()?.ok_or_else(|| Failure::internal(""))?;
-        let routes = Arc::new(Routes::pinned(&self.context));
-        let http = Http::new(Arc::clone(&routes), Some(identity));
-
-        let (federations, index) = all(&http, Kind::Federation).await?;
-        let federation: Federation =
-            from_resource(federations.first().ok_or_else(|| Failure::internal(""))?)?;
-        let (sites, _) = all(&http, Kind::Site).await?;
-        let (nodes, _) = all(&http, Kind::Node).await?;
-        let nodes = nodes.iter().map(from_resource).collect::<Result<Vec<Node>, Failure>>()?;
-
-        let (mut others, mut moved) = (Vec::new(), None);
-        for resource in &sites {
-            let site: Site = from_resource(resource)?;
-            let pins = site.anchors.iter().map(|anchor| Ok(Pin::of_certificate(&anchor.0)?.0));
-            let pins = pins.collect::<Result<Vec<_>, Failure>>()?;
-            if pins.contains(&self.context.pin) || !site.standing.is_member() {
-                continue;
-            }
-            if routes.pinned_site() == Some(&site.name) {
-                // The first anchor is in use for the longest time. Its successor is listed after
-                // it.
-                moved = pins.first().map(|pin| Moved { site: site.name, pin: *pin });
-                continue;
-            }
-
-            let of_site =
-                nodes.iter().filter(|n| n.site == site.name && n.standing == NodeStanding::Active);
-            let addresses =
-                of_site.flat_map(|node| &node.addresses).filter(|a| a.network == API_NETWORK);
-            let addresses = addresses.cloned().collect();
-            let trust_domain = TrustDomain { site: site.name, federation: federation.name.clone() };
-            others.push(OtherSite { trust_domain, pins: pins.into_iter().collect(), addresses });
+        if routes.pinned_site() == Some(&site.name) {
+            // The first anchor is in use for the longest time. Its successor is listed after
+            // it.
+            moved = pins.first().map(|pin| Moved { site: site.name, pin: *pin });
+            continue;
         }
 
-        let coordinators = &federation.coordinators;
-        let needed =
-            Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
-        Ok((Learned { index, time: now(), sites: others, needed }, moved))
+        let of_site =
+            nodes.iter().filter(|n| n.site == site.name && n.standing == NodeStanding::Active);
+        let addresses =
+            of_site.flat_map(|node| &node.addresses).filter(|a| a.network == API_NETWORK);
+        let addresses = addresses.cloned().collect();
+        let trust_domain = TrustDomain { site: site.name, federation: federation.name.clone() };
+        others.push(OtherSite { trust_domain, pins: pins.into_iter().collect(), addresses });
     }
+
+    let coordinators = &federation.coordinators;
+    let needed = Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
+    Ok((Learned { index, time: now(), sites: others, needed }, moved))
 }
 
 /// Returns all resources of a kind from linearizable reads, and the index of the first page.

@@ -34,6 +34,7 @@ mod tests;
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use author::known_author;
@@ -45,6 +46,7 @@ use login::Login;
 pub use pending::Pending;
 pub use read::{Read, escape};
 use routes::Routes;
+use session::Session;
 use tokio::sync::{Mutex, OnceCell};
 pub use typed::{from_resource, read_all};
 pub use verbund_api::Move;
@@ -61,7 +63,8 @@ use crate::context::Context;
 use crate::failure::Failure;
 use crate::paths::Paths;
 
-/// A client for one context.
+/// A client for one context. Its clones share the key and the connection.
+#[derive(Clone)]
 pub struct Client {
     name: String,
     context: Context,
@@ -71,9 +74,13 @@ pub struct Client {
     unreachable_deadline: Duration,
     consistency: Consistency,
     routes: Arc<Routes>,
-    author: OnceCell<Author>,
-    reader: Mutex<Option<Arc<Http>>>,
-    login: std::sync::Mutex<Login>,
+    author: Arc<OnceCell<Author>>,
+    reader: Arc<Mutex<Option<Arc<Http>>>>,
+    login: Arc<std::sync::Mutex<Login>>,
+    /// The session of an author that only this client has. Others keep theirs in a file.
+    own_session: Option<Arc<Mutex<Option<Session>>>>,
+    /// The latest log format that is known to be switched on.
+    format: Arc<AtomicU32>,
 }
 
 /// How long to keep trying, by default.
@@ -101,8 +108,6 @@ impl Client {
     #[must_use]
     pub fn new(name: &str, context: Context, paths: Paths, settings: Settings) -> Self {
         let Settings { passphrase, deadline, consistency } = settings;
-        let (author, reader, login) =
-            (OnceCell::new(), Mutex::new(None), std::sync::Mutex::default());
         let routes = Arc::new(Routes::of(&context, now()));
         let (deadline, unreachable_deadline) =
             (deadline.unwrap_or(DEADLINE), deadline.unwrap_or(UNREACHABLE_DEADLINE));
@@ -117,10 +122,34 @@ impl Client {
             unreachable_deadline,
             consistency,
             routes,
-            author,
-            reader,
-            login,
+            author: Arc::default(),
+            reader: Arc::default(),
+            login: Arc::default(),
+            own_session: None,
+            format: Arc::default(),
         }
+    }
+
+    /// Returns a client of the same sites for an author that exists only in memory. Its certificate
+    /// and its session are not written to files.
+    #[must_use]
+    pub fn with_author(&self, author: Author) -> Self {
+        Self {
+            context: Context { key: None, ..self.context.clone() },
+            author: Arc::new(OnceCell::new_with(Some(author))),
+            reader: Arc::default(),
+            login: Arc::default(),
+            own_session: Some(Arc::default()),
+            ..self.clone()
+        }
+    }
+
+    /// Returns true if a log format is switched on. Once it is, no site is asked again.
+    pub async fn has_format(&self, format: u32) -> Result<bool, Failure> {
+        if self.format.load(Ordering::Relaxed) < format {
+            self.format.fetch_max(self.formats().await?.switched_on, Ordering::Relaxed);
+        }
+        Ok(self.format.load(Ordering::Relaxed) >= format)
     }
 
     #[must_use]
@@ -145,6 +174,12 @@ impl Client {
                 open_author(key, &self.passphrase)
             })
             .await
+    }
+
+    /// Returns true if opening the author's key would not ask the user anything.
+    #[must_use]
+    pub fn can_sign_unattended(&self) -> bool {
+        self.passphrase != PassphraseSource::Prompt
     }
 
     /// Returns true if reads always return the newest state.

@@ -78,13 +78,18 @@ impl Client {
         if let Some(http) = reader.as_ref() {
             return Ok(Arc::clone(http));
         }
-        let identity = match self.cached_identity()? {
-            Some(identity) => identity,
-            None => self.login().await?,
-        };
+        let identity = self.identity().await?;
         let http = Arc::new(Http::new(Arc::clone(&self.routes), Some(identity)));
         *reader = Some(Arc::clone(&http));
         Ok(http)
+    }
+
+    /// Returns the user certificate, and requests one if there is none.
+    pub(super) async fn identity(&self) -> Result<Arc<LiveIdentity>, Failure> {
+        match self.cached_identity()? {
+            Some(identity) => Ok(identity),
+            None => self.login().await,
+        }
     }
 
     /// Logs in again after an error, if the site no longer accepts our certificate. `refused` is

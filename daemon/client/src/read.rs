@@ -7,6 +7,7 @@ use std::time::Duration;
 use ::http::header::CONTENT_LENGTH;
 use ::http::{HeaderMap, Method};
 use serde::de::DeserializeOwned;
+use verbund_api::Continue;
 use verbund_api::port::Consistency;
 use verbund_api::wire::ResourceList;
 use verbund_api::{
@@ -18,7 +19,7 @@ use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
 use super::routes::Routes;
-use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, RETRY_DELAYS, now};
+use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, RETRY_DELAYS};
 use crate::failure::Failure;
 
 /// This many resources always fit into one answer, because each was signed in an envelope of at
@@ -143,6 +144,36 @@ impl Client {
         Ok(self.all(kind, "stale", &query).await?.value)
     }
 
+    /// Like [`Client::list_stale`], but only the resources named `owner.NUMBER`.
+    pub async fn list_numbered(&self, kind: Kind, owner: &str) -> Result<Vec<Resource>, Failure> {
+        const LIMIT: usize = 32;
+        let (mut all, prefix) = (Vec::<Resource>::new(), format!("{owner}."));
+
+        loop {
+            let after =
+                all.last().map_or_else(|| format!("{prefix}0"), |last| last.metadata.name.clone());
+            let token = Continue::new(kind, after).to_token();
+            let path =
+                format!("/v1/{}?consistency=stale&limit={LIMIT}&continue={token}", kind.plural());
+            let page = match self.read::<ResourceList>(&path).await? {
+                Ok(page) => page.value,
+                Err(error) if error.is_unknown_kind() => return Ok(all),
+                Err(error) => return Err(error.failure(t!("client-reading", what = kind.plural()))),
+            };
+
+            for item in page.items {
+                let resource: Resource = serde_json::from_value(item)?;
+                if !resource.metadata.name.starts_with(&prefix) {
+                    return Ok(all);
+                }
+                all.push(resource);
+            }
+            if page.metadata.next.is_none() {
+                return Ok(all);
+            }
+        }
+    }
+
     async fn all(
         &self,
         kind: Kind,
@@ -219,8 +250,7 @@ impl Client {
             // A site must not report under the name of another.
             name.is_none_or(|name| name == status.site).then_some(status)
         };
-        let each =
-            Routes::each(&self.context, now()).into_iter().map(|(name, routes)| ask(name, routes));
+        let each = self.routes.each().into_iter().map(|(name, routes)| ask(name, routes));
         let mut all: BTreeMap<SiteName, Status> = BTreeMap::new();
         for status in futures::future::join_all(each).await.into_iter().flatten() {
             all.insert(status.site.clone(), status);

@@ -1,7 +1,7 @@
 //! The sites to ask: the one that the user pinned, and those that were learned from it.
 
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use std::time::Duration;
 
 use futures::StreamExt as _;
@@ -18,6 +18,7 @@ use crate::context::Context;
 const HEAD_START: Duration = Duration::from_secs(1);
 
 /// A site, identified by a pin.
+#[derive(Clone)]
 pub struct Target {
     /// Its name, or `None` for the pinned site, because the context does not contain that name.
     pub site: Option<SiteName>,
@@ -30,7 +31,8 @@ pub struct Target {
 /// The sites in the order in which they are asked. All connections of a command share this order,
 /// so that an unresponsive site delays the command only once.
 pub struct Routes {
-    targets: Vec<Target>,
+    /// The pinned site comes first.
+    targets: RwLock<Arc<[Target]>>,
     first: AtomicUsize,
     told: AtomicBool,
     proven: AtomicBool,
@@ -42,33 +44,29 @@ impl Routes {
     /// Returns all sites of a context.
     #[must_use]
     pub fn of(context: &Context, now: Millis) -> Self {
-        let mut routes = Self::pinned(context);
-        for site in context.other_sites(now) {
-            for pin in &site.pins {
-                let pinned = Pinned { pin: Pin(*pin), domain: site.trust_domain.clone() };
-                let name = Some(site.name.clone());
-                routes.targets.push(Target {
-                    site: name,
-                    addresses: parsed(&site.addresses),
-                    pinned,
-                });
-            }
-        }
-        routes
+        Self::to(targets(context, now), false)
     }
 
     /// Returns the pinned site alone.
     #[must_use]
     pub fn pinned(context: &Context) -> Self {
-        let pinned = Pinned { pin: Pin(context.pin), domain: None };
-        let target = Target { site: None, addresses: parsed(&context.addresses), pinned };
-        Self::to(vec![target], false)
+        Self::to(vec![pinned(context)], false)
+    }
+
+    /// Replaces the sites by those of a context. Open connections stay.
+    pub fn replace(&self, context: &Context, now: Millis) {
+        *self.targets.write().unwrap_or_else(PoisonError::into_inner) =
+            targets(context, now).into();
+    }
+
+    fn targets(&self) -> Arc<[Target]> {
+        Arc::clone(&self.targets.read().unwrap_or_else(PoisonError::into_inner))
     }
 
     fn to(targets: Vec<Target>, told: bool) -> Self {
         let (first, directory) = (AtomicUsize::new(0), AtomicU64::new(0));
         Self {
-            targets,
+            targets: RwLock::new(targets.into()),
             first,
             told: told.into(),
             proven: false.into(),
@@ -77,21 +75,21 @@ impl Routes {
         }
     }
 
-    /// Returns each site of a context separately, with its name if the context contains it.
+    /// Returns each site separately, with its name if the context contains it.
     #[must_use]
-    pub fn each(context: &Context, now: Millis) -> Vec<(Option<SiteName>, Self)> {
+    pub fn each(&self) -> Vec<(Option<SiteName>, Self)> {
         let alone = |target: Target| {
             let name = target.site.clone();
             // The caller knows which site it asks, so the user needs no message.
             (name, Self::to(vec![target], true))
         };
-        Self::of(context, now).targets.into_iter().map(alone).collect()
+        self.targets().iter().cloned().map(alone).collect()
     }
 
     /// Returns true if there is more than one site to ask.
     #[must_use]
     pub fn has_others(&self) -> bool {
-        self.targets.len() > 1
+        self.count() > 1
     }
 
     /// Makes the next connection start with the next site, or with the next address if there is
@@ -132,12 +130,12 @@ impl Routes {
     /// Returns the name of the site with this number, if it is known.
     #[must_use]
     pub fn site(&self, at: usize) -> Option<SiteName> {
-        if at == 0 { self.pinned_site().cloned() } else { self.targets.get(at)?.site.clone() }
+        if at == 0 { self.pinned_site().cloned() } else { self.targets().get(at)?.site.clone() }
     }
 
     #[must_use]
     pub fn count(&self) -> usize {
-        self.targets.len()
+        self.targets().len()
     }
 
     /// Suppresses the message that another site answers, because the client changes the site on
@@ -170,13 +168,14 @@ impl Routes {
     where
         F: Future<Output = Result<PeerConnection, DialError>>,
     {
-        let mut rest = self.order().into_iter();
+        let targets = self.targets();
+        let mut rest = self.order(&targets).into_iter();
         let mut running = FuturesUnordered::new();
         let mut problems = Vec::new();
 
         loop {
             if let Some((at, addresses)) = rest.next() {
-                let dialling = dial(addresses, self.targets[at].pinned.clone());
+                let dialling = dial(addresses, targets[at].pinned.clone());
                 running.push(async move { (at, dialling.await) });
             }
 
@@ -189,7 +188,7 @@ impl Routes {
 
             match outcome {
                 Some((at, Ok(line))) => {
-                    self.reached(at);
+                    self.reached(&targets, at);
                     return Ok((at, line));
                 }
                 Some((at, Err(error))) => problems.push((at, error)),
@@ -204,17 +203,17 @@ impl Routes {
                         () if all(is_of_another_time) => ApiError::Clocks,
                         () => ApiError::Unreachable,
                     };
-                    return Err(kind(self.describe(problems)));
+                    return Err(kind(Self::describe(&targets, problems)));
                 }
             }
         }
     }
 
     /// Returns the numbers and addresses of the sites, the preferred one first.
-    fn order(&self) -> Vec<(usize, Vec<Address>)> {
-        let (first, count) = (self.first.load(Ordering::Relaxed), self.targets.len());
+    fn order(&self, targets: &[Target]) -> Vec<(usize, Vec<Address>)> {
+        let (first, count) = (self.first.load(Ordering::Relaxed), targets.len());
         let turned = |at: usize| {
-            let mut addresses = self.targets[at].addresses.clone();
+            let mut addresses = targets[at].addresses.clone();
             let by = (first / count) % addresses.len().max(1);
             addresses.rotate_left(by);
             (at, addresses)
@@ -224,28 +223,45 @@ impl Routes {
 
     /// Makes the other connections of this command start with the site that answered. If that is
     /// not the pinned site, prints a message once.
-    fn reached(&self, at: usize) {
-        let count = self.targets.len();
+    fn reached(&self, targets: &[Target], at: usize) {
+        let count = targets.len();
         let first = self.first.load(Ordering::Relaxed);
         self.first.store(first - first % count + at, Ordering::Relaxed);
-        if let Some(site) = &self.targets[at].site
+        if let Some(site) = &targets[at].site
             && !self.told.swap(true, Ordering::Relaxed)
         {
             crate::say(&t!("client-elsewhere", site = site.to_string()));
         }
     }
 
-    fn describe(&self, mut problems: Vec<(usize, DialError)>) -> String {
+    fn describe(targets: &[Target], mut problems: Vec<(usize, DialError)>) -> String {
         problems.sort_by_key(|(at, _)| *at);
         let describe = |(at, error): &(usize, DialError)| {
             let text = verbund_errors::dial(error);
-            match &self.targets[*at].site {
+            match &targets[*at].site {
                 Some(site) => format!("{site}: {text}"),
                 None => text,
             }
         };
         problems.iter().map(describe).collect::<Vec<_>>().join("; ")
     }
+}
+
+fn pinned(context: &Context) -> Target {
+    let pinned = Pinned { pin: Pin(context.pin), domain: None };
+    Target { site: None, addresses: parsed(&context.addresses), pinned }
+}
+
+fn targets(context: &Context, now: Millis) -> Vec<Target> {
+    let mut all = vec![pinned(context)];
+    for site in context.other_sites(now) {
+        all.extend(site.pins.iter().map(|pin| Target {
+            site: Some(site.name.clone()),
+            addresses: parsed(&site.addresses),
+            pinned: Pinned { pin: Pin(*pin), domain: site.trust_domain.clone() },
+        }));
+    }
+    all
 }
 
 /// Returns true if a site answered, but its certificate was rejected with an error that matches

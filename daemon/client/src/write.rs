@@ -133,7 +133,12 @@ impl Client {
                     && !last
                     && is_about_session(refusal)
                 {
-                    self.session_file(author).hold()?.discard(reserved.session.number)?;
+                    match &self.own_session {
+                        Some(own) => *own.lock().await = None,
+                        None => {
+                            self.session_file(author).hold()?.discard(reserved.session.number)?
+                        }
+                    }
                     continue;
                 }
 
@@ -293,6 +298,16 @@ impl Client {
     /// Reserves sequence numbers of the open session, or opens a session first. Other processes of
     /// this user wait in the meantime.
     async fn reserve(&self, author: &Author, count: u64) -> Result<Reserved, Failure> {
+        if let Some(own) = &self.own_session {
+            let mut own = own.lock().await;
+            let session = match *own {
+                Some(session) => session,
+                None => self.open_session(author, 0).await?,
+            };
+            *own = Some(Session { next: session.next + count, ..session });
+            return Ok(Reserved { session, first: session.next });
+        }
+
         let file = self.session_file(author);
         let path = self.paths.sessions().display().to_string();
         let mut held =
@@ -351,8 +366,9 @@ impl Client {
                 Fate::Unknown(error) | Fate::Failed(error) => {
                     return Err(error.failure(t!("client-session")));
                 }
-                Fate::Refused(_, text) => {
-                    return Err(Failure::new(format!("{}: {text}", t!("client-session"))));
+                Fate::Refused(refusal, text) => {
+                    let failure = Failure::new(format!("{}: {text}", t!("client-session")));
+                    return Err(failure.of_kind((&*refusal).into()));
                 }
                 Fate::Done(submitted) => {
                     let odd = ApiError::Odd(format!("{:?}", submitted.outcome));

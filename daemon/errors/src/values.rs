@@ -31,7 +31,7 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     } else if let Some(KindError { got, .. }) = error.downcast_ref() {
         t!("words-kind", got = got.as_str(), all = kinds().join(", "))
     } else if let Some(DecimalError { got, example }) = error.downcast_ref() {
-        t!("words-not-decimal", got = got.as_str(), example = example.as_str())
+        verbund_texts::not_decimal(got, example)
     } else if let Some(VersionError(got)) = error.downcast_ref() {
         t!("words-not-version", got = got.as_str())
     } else {

@@ -2,3 +2,4 @@
 
 pub mod lists;
 pub mod mirror;
+mod stored;

@@ -13,6 +13,7 @@ pub mod changes;
 pub mod documents;
 pub mod key_cost;
 pub mod members;
+pub mod patience;
 pub mod resource;
 pub mod rules;
 pub mod services;

@@ -22,6 +22,7 @@ pub mod policy;
 pub mod proposal;
 pub mod recovery;
 pub mod review;
+pub mod sign_in;
 pub mod site;
 pub mod subject;
 pub mod suspension;

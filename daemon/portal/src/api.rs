@@ -13,7 +13,7 @@ use verbund_model::catalogue::OrderStep;
 use verbund_model::view::Kind;
 
 pub use self::description::DOCUMENT;
-pub use self::tickets::is_visible;
+pub use self::tickets::{add_messages, is_visible};
 use crate::exchange::{JSON, Reply};
 use crate::routing::handler;
 
@@ -25,6 +25,7 @@ pub fn routes() -> Router {
         .route("/v1/openapi.json", get(handler(describe)))
         .route("/v1/catalogue", get(handler(lists::services)))
         .route("/v1/orders", get(handler(lists::orders)).post(handler(orders::place)))
+        .route("/v1/incidents/{name}/messages", post(handler(tickets::message)))
         .route("/v1/statements", get(handler(lists::statements)));
     let mut by_name = vec![
         ("/v1/catalogue", get(handler(lists::service))),

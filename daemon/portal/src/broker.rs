@@ -8,6 +8,7 @@ mod catalog;
 
 use std::sync::Arc;
 
+use http::Method;
 use http::StatusCode as Status;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -18,6 +19,7 @@ use verbund_client::now;
 use verbund_identity::sha256;
 use verbund_model::Hash;
 use verbund_model::catalogue::{OrderName, OrderState};
+use verbund_model::view::Kind;
 use verbund_operations::services::order::Found;
 use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Placing};
 use verbund_operations::services::order::ending::{self, Request};
@@ -34,6 +36,8 @@ pub struct Body {
     plan_id: Option<String>,
     organization_guid: Option<String>,
     space_guid: Option<String>,
+    /// It replaces the two fields above.
+    context: Option<Value>,
     parameters: Option<Map<String, Value>>,
 }
 
@@ -86,6 +90,9 @@ fn busy() -> Failure {
 }
 
 pub async fn answer(call: Arc<Call>) -> Result<Reply, Failure> {
+    if call.borrowed.is_some() {
+        return Err(Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated));
+    }
     if !call.header("x-broker-api-version").starts_with("2.") {
         return Ok(refusal(Status::PRECONDITION_FAILED, None, &t!("broker-version")));
     }
@@ -135,9 +142,23 @@ struct Instance<'a> {
 impl<'a> Instance<'a> {
     async fn read(call: &'a Call, id: &str) -> Result<Self, Failure> {
         let (caller, client) = (&call.caller, call.client());
-        let hash = sha256(format!("{}\n{}\n{id}", caller.organisation, caller.name).as_bytes())
-            .to_string();
-        let name: OrderName = format!("osb-{hash:.32}").parse()?;
+        let name_under = |login: &str| {
+            let hash =
+                sha256(format!("{}\n{login}\n{id}", caller.organisation).as_bytes()).to_string();
+            format!("osb-{hash:.32}")
+        };
+
+        let exists =
+            |login: &&String| call.portal.mirror.version(Kind::Order, &name_under(login)).is_some();
+        let own = [&caller.name].into_iter().chain(&caller.former_names).find(exists);
+        let name: OrderName = name_under(own.unwrap_or(&caller.name)).parse()?;
+
+        // The platform would take a missing instance as deleted, while the order is still billed.
+        let other = call.portal.known_clients.iter().find(exists);
+        if let Some(other) = other.filter(|_| own.is_none() && call.head.method == Method::DELETE) {
+            let problem = t!("broker-other-client", client = other.as_str());
+            return Err(Failure::new(problem).of_kind(ProblemKind::AlreadyExists));
+        }
 
         let found = Found::find(client, &name).await?;
         let mut found = found.filter(|found| found.order.customer == caller.organisation);
@@ -160,8 +181,10 @@ impl<'a> Instance<'a> {
 
     async fn provision(&self) -> Result<Reply, Failure> {
         let (body, client): (Body, _) = (self.call.json()?, self.call.client());
-        required("organization_guid", body.organization_guid.as_ref())?;
-        required("space_guid", body.space_guid.as_ref())?;
+        if body.context.is_none() {
+            required("organization_guid", body.organization_guid.as_ref())?;
+            required("space_guid", body.space_guid.as_ref())?;
+        }
         let (entry, version, plan) = catalog::find(
             self.call,
             &body.service_id,
@@ -178,6 +201,7 @@ impl<'a> Instance<'a> {
             customer: None,
             entry,
             version: Some(version),
+            offer: None,
             plan,
             consent: [].into(),
             request,

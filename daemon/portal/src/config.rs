@@ -1,10 +1,12 @@
 //! The portal's file: where it listens, who may log in, and who gets events.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
+use http::Uri;
+use reqwest::Url;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use verbund_client::failure::Failure;
@@ -15,8 +17,11 @@ use verbund_operations::web::{self, WebClient};
 use verbund_operations::workloads::apply;
 use verbund_texts::t;
 
+use crate::sign_in::rules::Rule;
+
 /// Maximum size of a file that the configuration names, in bytes.
 const MAX_FILE: u64 = 1 << 20;
+pub const MAX_CHECK_SECONDS: u64 = 300;
 
 #[derive(Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -26,8 +31,8 @@ pub struct PortalConfig {
     #[serde(default)]
     pub(crate) events: Vec<EventConfig>,
     /// The HTTP CONNECT proxy through which events are sent.
-    proxy: Option<ProxyConfig>,
-    /// Requests per second of each client.
+    pub(crate) proxy: Option<ProxyConfig>,
+    /// Requests per second of each client, and of each session.
     #[serde(default = "default_rate")]
     pub(crate) rate: NonZeroU32,
     /// The file with delivered events, ticket references and bindings.
@@ -44,6 +49,8 @@ pub struct ListenConfig {
     #[schemars(with = "String")]
     pub address: SocketAddr,
     pub network: Network,
+    /// The address under which users reach this listener. People can sign in only where it is given.
+    pub url: Option<String>,
     #[schemars(with = "Option<String>")]
     pub certificate: Option<PathBuf>,
     #[schemars(with = "Option<String>")]
@@ -55,7 +62,56 @@ pub struct ListenConfig {
 pub struct ClientConfig {
     pub context: String,
     /// `sha256:` and the hash of the client's password.
-    pub secret: String,
+    pub secret: Option<String>,
+    /// A second password, while the first one is replaced.
+    pub other_secret: Option<String>,
+    /// Earlier names of this client. It keeps their instances at the broker.
+    #[serde(default)]
+    pub former_names: Vec<String>,
+    pub sign_in: Option<SignInConfig>,
+}
+
+/// The identity provider of a client, and what its tokens give.
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct SignInConfig {
+    pub issuer: String,
+    /// The portal's name at the provider. Without it, the client is for programs with a token.
+    pub client_id: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub client_secret_file: Option<PathBuf>,
+    /// The scopes to request beside `openid`.
+    #[serde(default = "default_scopes")]
+    pub scopes: Vec<String>,
+    pub rules: Vec<Rule>,
+    /// Seconds after which the provider is asked about a person again, 1 to 300.
+    #[serde(default = "default_check")]
+    pub check_seconds: u64,
+    /// The HTTP CONNECT proxy through which the provider is reached.
+    pub proxy: Option<ProxyConfig>,
+    /// The provider's keys as a JSON Web Key Set, instead of asking it. Only for programs.
+    #[schemars(with = "Option<String>")]
+    pub keys_file: Option<PathBuf>,
+}
+
+/// The request that changes a ticket, once its number is known.
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct UpdateConfig {
+    /// `{reference}` in it stands for the ticket's number.
+    pub url: String,
+    pub method: UpdateMethod,
+    /// The body, if it differs from that of a new ticket.
+    #[schemars(with = "Option<String>")]
+    pub template: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, Deserialize, JsonSchema)]
+#[serde(rename_all = "UPPERCASE")]
+pub enum UpdateMethod {
+    Post,
+    Put,
+    Patch,
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -75,11 +131,12 @@ pub struct EventConfig {
     pub template: Option<PathBuf>,
     /// A JSON Pointer to the ticket's number in the answer.
     pub reference: Option<String>,
+    pub update: Option<UpdateConfig>,
 }
 
 #[derive(Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-struct ProxyConfig {
+pub struct ProxyConfig {
     /// `host:port`.
     address: String,
     /// The file with `user:password`.
@@ -114,6 +171,14 @@ fn default_rate() -> NonZeroU32 {
     NonZeroU32::MIN.saturating_add(19)
 }
 
+fn default_scopes() -> Vec<String> {
+    vec!["profile".to_owned()]
+}
+
+const fn default_check() -> u64 {
+    MAX_CHECK_SECONDS
+}
+
 fn default_state() -> PathBuf {
     "portal.redb".into()
 }
@@ -134,12 +199,17 @@ impl PortalConfig {
                 return Err(wrong(t!("portal-empty", field = field)));
             }
         }
+
+        let signs_in = config.clients.values().any(|client| client.sign_in.is_some());
+        if signs_in && config.listen.iter().all(|listener| listener.url.is_none()) {
+            return Err(wrong(t!("sign-in-needs-url")));
+        }
         Ok(Self { directory: apply::directory(path).to_owned(), ..config })
     }
 
-    /// Returns the client that sends events. Fails if the settings of the proxy cannot be used.
-    pub(crate) fn web_client(&self) -> Result<WebClient, Failure> {
-        let proxy = self.proxy.as_ref().map(|proxy| {
+    /// Returns a client for other servers. Fails if the settings of the proxy cannot be used.
+    pub(crate) fn web_client(&self, proxy: Option<&ProxyConfig>) -> Result<WebClient, Failure> {
+        let proxy = proxy.map(|proxy| {
             let credentials = proxy.credentials_file.as_ref().map(|file| self.path(file));
             web::proxy(&proxy.address, credentials, &proxy.except)
         });
@@ -157,4 +227,16 @@ impl PortalConfig {
             .trim_start_matches('\u{feff}')
             .to_owned())
     }
+}
+
+/// Parses the URL of another server. Requests contain credentials, so plain HTTP must stay on this
+/// machine.
+pub fn safe_url(text: &str) -> Option<Url> {
+    let url: Uri = text.parse().ok()?;
+    let host = url.host()?.trim_matches(['[', ']']);
+    let is_local =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let is_safe =
+        url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
+    (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
 }

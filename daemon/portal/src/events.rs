@@ -9,6 +9,7 @@ mod schedule;
 mod template;
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,6 +46,8 @@ pub struct Subscription {
     kinds: Vec<Kind>,
     receiver: Receiver,
     template: Option<Template>,
+    /// For a ticket whose number is known.
+    update_template: Option<Template>,
     reference: Option<String>,
     schedule: Mutex<Schedule<Subject>>,
     changed: Notify,
@@ -80,17 +83,19 @@ impl Subscription {
             return Err(Failure::new(t!("portal-reference-form")));
         }
 
+        let template = |path: Option<&PathBuf>| {
+            path.map(|path| Template::read(&config.path(path))).transpose()
+        };
         Ok(Self {
             caller: Arc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
             started: store.started(&id, now())?,
             id,
             kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),
             receiver: Receiver::new(settings, config)?,
-            template: settings
-                .template
-                .as_ref()
-                .map(|path| Template::read(&config.path(path)))
-                .transpose()?,
+            template: template(settings.template.as_ref())?,
+            update_template: template(
+                settings.update.as_ref().and_then(|update| update.template.as_ref()),
+            )?,
             reference: settings.reference.clone(),
             schedule: Mutex::default(),
             changed: Notify::new(),
@@ -211,8 +216,8 @@ impl Subscription {
                 (ticket["closed"], ticket["reference"]) = (json!(true), json!(before.reference));
                 outcome = Some(
                     self.post(
-                        *kind,
-                        &subject,
+                        (*kind, &subject),
+                        before.reference.as_deref(),
                         &format!("{} deleted", before.version),
                         &utc(now()),
                         &ticket,
@@ -235,8 +240,9 @@ impl Subscription {
         let Some(data) = self.data(portal, &resource, before.as_ref()).await? else {
             return Ok(None);
         };
+        let known = before.as_ref().and_then(|before| before.reference.as_deref());
         let outcome = self
-            .post(*kind, &subject, &version.to_string(), &resource.metadata.changed, &data)
+            .post((*kind, &subject), known, &version.to_string(), &resource.metadata.changed, &data)
             .await;
         if let Outcome::Delivered(answer) = &outcome {
             let found = self.reference.as_ref().and_then(|at| answer.pointer(at));
@@ -244,9 +250,10 @@ impl Subscription {
                 .filter(|one| one.is_string() || one.is_number())
                 .map(verbund_view::orders::value);
             let reference = before.and_then(|before| before.reference).or(found);
-            let open = Some(data).filter(|data| {
-                matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false
-            });
+            // The file must not hold sealed texts, so it gets the ticket as every member sees it.
+            let is_open = matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false;
+            let open =
+                is_open.then(|| Ticket::of(&resource)).transpose()?.map(|ticket| json!(ticket));
             portal.store.set_delivered(
                 &self.id,
                 &subject,
@@ -258,8 +265,8 @@ impl Subscription {
 
     async fn post(
         &self,
-        kind: Kind,
-        subject: &str,
+        (kind, subject): (Kind, &str),
+        reference: Option<&str>,
         version: &str,
         time: &str,
         data: &Value,
@@ -275,11 +282,20 @@ impl Subscription {
             "datacontenttype": "application/json",
             "data": data,
         });
-        match &self.template {
+        match self
+            .update_template
+            .as_ref()
+            .filter(|_| reference.is_some())
+            .or(self.template.as_ref())
+        {
             Some(template) => {
-                self.receiver.post(&id, "application/json", &template.filled(&event)).await
+                self.receiver
+                    .post(&id, reference, "application/json", &template.filled(&event))
+                    .await
             }
-            None => self.receiver.post(&id, "application/cloudevents+json", &event).await,
+            None => {
+                self.receiver.post(&id, reference, "application/cloudevents+json", &event).await
+            }
         }
     }
 
@@ -312,8 +328,12 @@ impl Subscription {
                 let is_old = millis_of(&resource.metadata.changed)
                     .is_some_and(|changed| changed < self.started);
                 let is_history = self.template.is_some() && ticket.closed && is_old;
-                (api::is_visible(&portal.mirror, &ticket, own) && !is_history)
-                    .then(|| json!(ticket))
+                if !api::is_visible(&portal.mirror, &ticket, own) || is_history {
+                    return Ok(None);
+                }
+                api::add_messages(portal, &self.caller, resource.kind, &mut ticket, |_| true)
+                    .await?;
+                Some(json!(ticket))
             }
         };
 

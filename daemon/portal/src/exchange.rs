@@ -20,16 +20,18 @@ use verbund_api::{PROBLEM_TYPE, Problem, ProblemKind, VERBUND_INDEX};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_model::CatalogueName;
+use verbund_model::OrgName;
 use verbund_model::catalogue::{Offer, OfferVersion, Order, OrderName};
 use verbund_model::document::Strict;
-use verbund_model::resource::Network;
+use verbund_model::resource::{Network, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::documents::document;
 use verbund_operations::services::catalogue;
-use verbund_texts::t;
+use verbund_texts::{listed, t};
 
 use crate::Portal;
 use crate::gate::Caller;
+use crate::sign_in::programs::Borrowed;
 
 /// How long a client may take for its handshake, its headers or its body.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
@@ -40,6 +42,8 @@ pub const JSON: &str = "application/json";
 pub struct Call {
     pub portal: Arc<Portal>,
     pub caller: Arc<Caller>,
+    /// The roles of a program that has sent a token instead of a password.
+    pub borrowed: Option<Borrowed>,
     pub head: Parts,
     /// The id under which the answer and the log name this request.
     pub id: String,
@@ -50,7 +54,7 @@ pub struct Call {
 impl Call {
     pub async fn read(
         portal: Arc<Portal>,
-        caller: Arc<Caller>,
+        (caller, borrowed): (Arc<Caller>, Option<Borrowed>),
         network: Network,
         request: Request<Incoming>,
         id: &str,
@@ -61,23 +65,54 @@ impl Call {
             return Err(Failure::new(t!("portal-browser")).of_kind(ProblemKind::CrossOrigin));
         }
 
-        let body = match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect())
-            .await
-        {
-            Ok(Ok(body)) => body.to_bytes(),
-            Ok(Err(_)) => {
-                return Err(Failure::new(t!("portal-body-large", most = MAX_BODY))
-                    .of_kind(ProblemKind::TooLarge));
-            }
-            Err(_) => {
-                return Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout));
-            }
-        };
-        Ok(Self { portal, caller, head, id: id.to_owned(), network, body })
+        let body = read_body(body).await?;
+        Ok(Self { portal, caller, borrowed, head, id: id.to_owned(), network, body })
     }
 
+    /// Returns the client for reading. Changes need [`Self::writer`].
     pub fn client(&self) -> &Client {
         &self.caller.client
+    }
+
+    /// Returns the client that signs changes. For a token, that writes a sign-in first.
+    pub async fn writer(&self) -> Result<Client, Failure> {
+        match &self.borrowed {
+            Some(Borrowed { borrower, grant }) => borrower.client(self.client(), grant).await,
+            None => Ok(self.client().clone()),
+        }
+    }
+
+    /// Fails if a token has none of these roles. A password has all roles of its user, which the log
+    /// checks.
+    pub fn needs(&self, roles: &[UserRole]) -> Result<(), Failure> {
+        let has = self
+            .borrowed
+            .as_ref()
+            .is_none_or(|one| roles.iter().any(|role| one.grant.roles.contains(role)));
+        let lacking = || {
+            Failure::new(t!(
+                "sign-in-lacks-role",
+                roles = listed(roles.iter().map(|role| role.as_str()))
+            ))
+            .of_kind(ProblemKind::NotAuthorised)
+        };
+        has.then_some(()).ok_or_else(lacking)
+    }
+
+    /// Logs who reads the sealed parts of an order, if a token says that.
+    pub fn note_opened(&self, order: &str) {
+        if let Some(Borrowed { borrower, .. }) = &self.borrowed {
+            tracing::info!(subject = %borrower.subject, order, "opened the sealed parts of an order");
+        }
+    }
+
+    /// Returns true if the client is the customer or the provider of an order.
+    pub fn is_party(&self, order: &Order) -> bool {
+        let is = |party: &OrgName, role| {
+            self.caller.organisation == *party && self.needs(&[role]).is_ok()
+        };
+        is(&order.customer, UserRole::CloudServiceKunde)
+            || is(&order.provider, UserRole::CloudServiceAnbieter)
     }
 
     /// Returns the segments of the path after the version, without decoding them.
@@ -119,7 +154,7 @@ impl Call {
         version: Option<&OfferVersion>,
     ) -> bool {
         self.network != Network::Internet
-            || catalogue::offer(&self.portal.mirror, entry, version)
+            || catalogue::offer(&*self.portal.mirror, entry, version)
                 .await
                 .is_ok_and(|(_, offer)| self.shows(&offer))
     }
@@ -142,6 +177,9 @@ impl Call {
             Some(ProblemKind::OutcomeUnknown) => {
                 (ProblemKind::OutcomeUnknown, t!("portal-outcome-unknown"))
             }
+            Some(_) if failure.is_unreachable() => {
+                (ProblemKind::NoQuorum, t!("portal-unreachable"))
+            }
             Some(_) => (ProblemKind::NoQuorum, t!("portal-unavailable")),
             None => (ProblemKind::Internal, t!("portal-internal", id = self.id.as_str())),
         };
@@ -157,11 +195,23 @@ impl Call {
     }
 }
 
-fn header<'a>(head: &'a Parts, name: &str) -> &'a str {
+/// Fails if a body is too large or too slow.
+pub async fn read_body(body: Incoming) -> Result<Bytes, Failure> {
+    match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect()).await {
+        Ok(Ok(body)) => Ok(body.to_bytes()),
+        Ok(Err(_)) => {
+            Err(Failure::new(t!("portal-body-large", most = MAX_BODY))
+                .of_kind(ProblemKind::TooLarge))
+        }
+        Err(_) => Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout)),
+    }
+}
+
+pub fn header<'a>(head: &'a Parts, name: &str) -> &'a str {
     head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
 }
 
-fn parameters(head: &Parts) -> impl Iterator<Item = (String, String)> {
+pub fn parameters(head: &Parts) -> impl Iterator<Item = (String, String)> {
     form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned()
 }
 

@@ -6,9 +6,12 @@ use http::request::Parts;
 use verbund_api::preferred_language;
 
 use crate::api::wire::{
-    CloseQuery, ListQuery, NewOrder, NewTicket, OrderPatch, Provided, Reason, StepQuery, Usage,
+    CloseQuery, ListQuery, NewMessage, NewOrder, NewTicket, OrderPatch, Provided, Reason,
+    StepQuery, Usage,
 };
 use crate::exchange::{Reply, read_json, read_query};
+pub use crate::sign_in::browsers::return_address;
+pub use crate::sign_in::provider::unchecked_claims;
 use crate::{broker, gate};
 
 /// Returns the name and the password in a request.
@@ -31,6 +34,7 @@ pub fn rejection(number: u8, head: &Parts, body: &[u8]) -> Option<Response> {
             6 => read_json::<Provided>(head, body).err(),
             7 => read_json::<Usage>(head, body).err(),
             8 => read_json::<NewTicket>(head, body).err(),
+            10 => read_json::<NewMessage>(head, body).err(),
             _ => {
                 return Some(
                     broker::error(&read_json::<broker::Body>(head, body).err()?).into_response(),

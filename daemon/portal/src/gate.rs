@@ -16,13 +16,15 @@ use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::view::Kind;
-use verbund_model::{Hash, OrgName};
+use verbund_model::{Hash, KeyId, OrgName};
 use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::patience::until_answered;
 use verbund_operations::services::order::key;
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_texts::t;
 
-use crate::config::ClientConfig;
+use crate::config::{ClientConfig, PortalConfig};
+use crate::sign_in::SignIn;
 
 const PREFIX: &str = "sha256:";
 
@@ -45,41 +47,55 @@ impl NewSecret {
 /// A client of the portal, with the user as whom it acts.
 pub struct Caller {
     pub name: String,
+    pub former_names: Vec<String>,
     pub organisation: OrgName,
     pub client: Client,
-    secret: Hash,
+    pub key: KeyId,
+    pub sign_in: Option<SignIn>,
+    secrets: Vec<Hash>,
     rate: Rate,
 }
 
 impl Caller {
-    /// Opens the context's key. Fails unless it belongs to a user.
+    /// Opens the context's key, and waits until the federation answers. Fails unless the key belongs
+    /// to a user.
     pub async fn new(
         name: &str,
-        config: &ClientConfig,
-        rate: NonZeroU32,
+        settings: &ClientConfig,
+        config: &PortalConfig,
         client: Client,
     ) -> Result<Self, Failure> {
-        let secret = config
-            .secret
-            .strip_prefix(PREFIX)
-            .and_then(|hash| hash.parse().ok())
-            .filter(|_| !name.contains(':'));
-        let secret = secret.ok_or_else(|| Failure::new(t!("portal-secret-form")))?;
-        let (organisation, _) = key::user(&client).await?;
-        let client = client.with_other_sites().await;
-        Ok(Self {
-            name: name.to_owned(),
-            organisation,
-            client,
-            secret,
-            rate: Rate::new(rate, Instant::now()),
-        })
+        if settings.secret.is_some() == settings.sign_in.is_some()
+            || (settings.secret.is_none() && settings.other_secret.is_some())
+        {
+            return Err(Failure::new(t!("portal-secret-or-sign-in")));
+        }
+        let parse =
+            |text: &String| text.strip_prefix(PREFIX)?.parse().ok().filter(|_| !name.contains(':'));
+        let secrets: Option<_> =
+            settings.secret.iter().chain(&settings.other_secret).map(parse).collect();
+        let secrets = secrets.ok_or_else(|| Failure::new(t!("portal-secret-form")))?;
+        let sign_in = settings
+            .sign_in
+            .as_ref()
+            .map(|settings| SignIn::new(name, settings, config))
+            .transpose()?;
+
+        let waits = |text: &str| tracing::warn!("{}", verbund_view::clean_text(text));
+        let (organisation, _) = until_answered(|| key::user(&client), waits).await?;
+        let (key, rate) = (client.author().await?.id(), Rate::new(config.rate, Instant::now()));
+        let (name, former_names) = (name.to_owned(), settings.former_names.clone());
+        Ok(Self { name, former_names, organisation, client, key, sign_in, secrets, rate })
+    }
+
+    /// Returns true if people sign in to this client with a browser.
+    pub fn is_for_people(&self) -> bool {
+        self.sign_in.as_ref().is_some_and(|one| one.provider.client_id().is_some())
     }
 
     /// Counts a request. Fails if the client has sent too many.
     pub fn check_rate(&self) -> Result<(), Failure> {
-        let too_many = || Failure::new(t!("portal-rate")).of_kind(ProblemKind::TooManyRequests);
-        self.rate.allows(Instant::now()).then_some(()).ok_or_else(too_many)
+        self.rate.check()
     }
 
     /// Returns the keys for the orders of the client's organisation, or `None` if its user does not
@@ -108,9 +124,9 @@ pub fn identify(
     let known = || {
         let (name, password) = login(headers)?;
         let given = sha256(password.as_bytes());
-        callers
-            .get(&name)
-            .filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
+        callers.get(&name).filter(|caller| {
+            caller.secrets.iter().any(|secret| verify_slices_are_equal(&given.0, &secret.0).is_ok())
+        })
     };
     known()
         .cloned()
@@ -118,15 +134,26 @@ pub fn identify(
 }
 
 /// Allows the requests of one second at once, and more as time passes.
-struct Rate {
+pub struct Rate {
     interval: Duration,
     /// The time until which earlier requests have used the allowance up.
     used: Mutex<Instant>,
 }
 
 impl Rate {
-    fn new(per_second: NonZeroU32, now: Instant) -> Self {
+    pub fn new(per_second: NonZeroU32, now: Instant) -> Self {
         Self { interval: Duration::from_secs(1) / per_second.get(), used: Mutex::new(now) }
+    }
+
+    /// Counts a request. Fails if there were too many.
+    pub fn check(&self) -> Result<(), Failure> {
+        let too_many = || Failure::new(t!("portal-rate")).of_kind(ProblemKind::TooManyRequests);
+        self.allows(Instant::now()).then_some(()).ok_or_else(too_many)
+    }
+
+    /// Returns true if it is as good as a new one.
+    pub fn is_unused(&self, now: Instant) -> bool {
+        *self.used.lock() <= now
     }
 
     fn allows(&self, now: Instant) -> bool {

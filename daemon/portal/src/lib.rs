@@ -1,5 +1,6 @@
-//! The portal process. It serves the catalogue and orders to programs that have no key of the
-//! federation: a JSON API (`api`), the Open Service Broker API (`broker`), and signed `events`.
+//! The portal process. It serves the catalogue and orders to those who have no key of the
+//! federation: pages for people who `sign_in`, a JSON API (`api`), the Open Service Broker API
+//! (`broker`), and signed `events`.
 //!
 //! It faces customers, so it runs apart from the daemon and has no key of a site. Each of its
 //! clients acts as an ordinary user, whose rights the log checks.
@@ -17,11 +18,13 @@ pub mod fuzzing;
 mod gate;
 mod listen;
 mod routing;
+mod sign_in;
 mod store;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures::future::join_all;
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::Level;
 use tracing_subscriber::filter::Targets;
@@ -39,13 +42,20 @@ use crate::events::Subscription;
 use crate::gate::Caller;
 pub use crate::gate::NewSecret;
 use crate::listen::Listener;
+use crate::sign_in::Pseudonyms;
+use crate::sign_in::browsers::Pages;
 use crate::store::Store;
 
 struct Portal {
     /// The clients, by the name with which they log in.
     callers: BTreeMap<String, Arc<Caller>>,
-    /// For events, and for what is only shown beside a resource. Every member may read all of it.
-    mirror: Mirror,
+    /// The names of all clients that this portal has ever had.
+    known_clients: Vec<String>,
+    /// For pages, events, and what is only shown beside a resource. Every member may read all of it.
+    mirror: Arc<Mirror>,
+    /// `None` if no client is for people.
+    pages: Option<Pages>,
+    pseudonyms: Pseudonyms,
     store: Store,
     subscriptions: Vec<Subscription>,
 }
@@ -60,9 +70,21 @@ pub async fn run(
 ) -> Result<(), Failure> {
     init_logging();
 
+    let mut terminated = signal(SignalKind::terminate())?;
+    tokio::select! {
+        result = serve(config, client_of) => result,
+        _ = tokio::signal::ctrl_c() => Ok(()),
+        _ = terminated.recv() => Ok(()),
+    }
+}
+
+async fn serve(
+    config: PortalConfig,
+    client_of: impl Fn(&str) -> Result<Client, Failure>,
+) -> Result<(), Failure> {
     let mut callers = BTreeMap::new();
     for (name, settings) in &config.clients {
-        let caller = Caller::new(name, settings, config.rate, client_of(&settings.context)?).await;
+        let caller = Caller::new(name, settings, &config, client_of(&settings.context)?).await;
         let caller = caller.map_err(|failure| {
             failure.and_remedy(&t!("portal-of-client", client = name.as_str()))
         })?;
@@ -83,9 +105,24 @@ pub async fn run(
     for settings in &config.listen {
         listeners.push(Listener::bind(settings, &config).await?);
     }
-    let portal = Arc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
 
-    let mut terminated = signal(SignalKind::terminate())?;
+    let known_clients = store.known_clients(callers.keys())?;
+    let pseudonyms = Pseudonyms::new(&store.pseudonym_key()?);
+    let mirror = Arc::new(Mirror::default());
+    let pages = callers
+        .values()
+        .any(|caller| caller.is_for_people())
+        .then(|| Pages::new(&mirror, config.rate));
+    let portal = Arc::new(Portal {
+        callers,
+        known_clients,
+        mirror,
+        pages,
+        pseudonyms,
+        store,
+        subscriptions,
+    });
+
     for at in 0..portal.subscriptions.len() {
         let portal = Arc::clone(&portal);
         tokio::spawn(async move { portal.subscriptions[at].send(&portal).await });
@@ -96,24 +133,40 @@ pub async fn run(
         while !portal.mirror.is_known() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
-        futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal)))
-            .await
+        let urls: Vec<String> =
+            listeners.iter().filter_map(|one| one.entrance.url.clone()).collect();
+        let serving = join_all(listeners.into_iter().map(|listener| listener.serve(&portal)));
+        tokio::join!(
+            serving,
+            join_all(
+                portal.callers.values().map(|caller| sign_in::prepare(&portal, caller, &urls))
+            )
+        );
     };
-    tokio::select! {
-        () = portal.follow() => {}
-        _ = listening => {}
-        _ = tokio::signal::ctrl_c() => {}
-        _ = terminated.recv() => {}
-    }
+    tokio::join!(portal.follow(), listening);
     Ok(())
 }
 
 impl Portal {
     async fn follow(&self) {
         let clients: Vec<&Client> = self.callers.values().map(|caller| &caller.client).collect();
+        let own = [
+            Kind::CatalogueEntry,
+            Kind::Incident,
+            Kind::Change,
+            Kind::Key,
+            Kind::RoleBinding,
+            Kind::SealingKey,
+            Kind::OrganisationKey,
+            Kind::SignIn,
+        ];
+        // Pages need all kinds.
         let kinds =
-            [&facts::KINDS[..], &[Kind::CatalogueEntry, Kind::Incident, Kind::Change]].concat();
+            if self.pages.is_some() { Vec::new() } else { [&facts::KINDS[..], &own].concat() };
+
         let changed = |change: Option<(Kind, String)>| {
+            let named = change.as_ref().map(|(kind, name)| (*kind, name.as_str()));
+            self.pages.iter().for_each(|pages| pages.host.note(named));
             self.subscriptions.iter().for_each(|one| one.note(self, change.clone()))
         };
         let failed = |failure: &Failure| {
@@ -122,7 +175,13 @@ impl Portal {
                 "cannot watch the federation; retrying"
             );
         };
-        self.mirror.keep_following(&clients, &kinds, changed, failed).await;
+
+        tokio::join!(
+            self.mirror.keep_following(&clients, &kinds, changed, failed),
+            join_all(clients.iter().map(|client| client.follow_sites())),
+            join_all(self.callers.values().map(|caller| sign_in::follow_standing(caller))),
+            join_all(self.pages.iter().map(|pages| pages.host.follow(&clients))),
+        );
     }
 }
 

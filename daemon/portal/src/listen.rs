@@ -24,7 +24,7 @@ use verbund_model::resource::Network;
 use verbund_texts::t;
 use verbund_tls::{ConnectionSlot, Gate, Limits};
 
-use crate::config::{ListenConfig, PortalConfig};
+use crate::config::{ListenConfig, PortalConfig, safe_url};
 use crate::exchange::READ_TIMEOUT;
 use crate::{Portal, routing};
 
@@ -37,7 +37,14 @@ const MAX_ANONYMOUS_PER_ADDRESS: usize = MAX_CONNECTIONS / 2;
 pub struct Listener {
     socket: TcpListener,
     tls: Option<TlsAcceptor>,
-    network: Network,
+    pub entrance: Arc<Entrance>,
+}
+
+/// What requests need to know of their listener.
+pub struct Entrance {
+    pub network: Network,
+    /// The origin under which users reach it, such as `https://cloud.kiel.example`.
+    pub url: Option<String>,
 }
 
 impl Listener {
@@ -59,10 +66,17 @@ impl Listener {
             _ => return Err(failed(t!("portal-needs-tls"))),
         };
 
+        let url = settings.url.as_deref().map(|text| {
+            let url = safe_url(text).filter(|url| url.path() == "/" && url.query().is_none());
+            url.map(|url| url.origin().ascii_serialization())
+                .ok_or_else(|| failed(t!("sign-in-url-form")))
+        });
+        let entrance = Arc::new(Entrance { network: settings.network, url: url.transpose()? });
+
         let socket = TcpListener::bind(settings.address)
             .await
             .map_err(|error| failed(verbund_errors::io(&error)))?;
-        Ok(Self { socket, tls, network: settings.network })
+        Ok(Self { socket, tls, entrance })
     }
 
     pub async fn serve(self, portal: &Arc<Portal>) {
@@ -72,7 +86,10 @@ impl Listener {
             .local_addr()
             .map(|address| format!("{scheme}://{address}"))
             .unwrap_or_default();
-        tracing::info!("{}", t!("portal-listening", url = url, network = self.network.as_str()));
+        tracing::info!(
+            "{}",
+            t!("portal-listening", url = url, network = self.entrance.network.as_str())
+        );
 
         let (places, addresses) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), AddressLimit::new());
         while let Ok(place) = Arc::clone(&places).acquire_owned().await {
@@ -87,13 +104,14 @@ impl Listener {
             };
             let Ok(slot) = addresses.enter(remote.ip()) else { continue };
 
-            let (portal, tls, network) = (Arc::clone(portal), self.tls.clone(), self.network);
+            let (portal, tls, entrance) =
+                (Arc::clone(portal), self.tls.clone(), Arc::clone(&self.entrance));
             tokio::spawn(async move {
                 match tls {
-                    None => converse(&portal, network, stream, slot).await,
+                    None => converse(&portal, &entrance, remote.ip(), stream, slot).await,
                     Some(tls) => {
                         if let Ok(Ok(stream)) = timeout(READ_TIMEOUT, tls.accept(stream)).await {
-                            converse(&portal, network, stream, slot).await;
+                            converse(&portal, &entrance, remote.ip(), stream, slot).await;
                         }
                     }
                 }
@@ -145,14 +163,15 @@ fn acceptor(certificates: &str, key: &str) -> Result<TlsAcceptor, Failure> {
 
 async fn converse(
     portal: &Arc<Portal>,
-    network: Network,
+    entrance: &Entrance,
+    address: IpAddr,
     stream: impl AsyncRead + AsyncWrite + Unpin,
     slot: Option<ConnectionSlot>,
 ) {
     let slot = Mutex::new(slot);
     let service = service_fn(|request| async {
         let logged_in = || *slot.lock() = None;
-        Ok::<_, Infallible>(routing::answer(portal, network, request, logged_in).await)
+        Ok::<_, Infallible>(routing::answer(portal, entrance, address, request, logged_in).await)
     });
 
     let mut builder = http1::Builder::new();

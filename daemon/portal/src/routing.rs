@@ -1,5 +1,6 @@
 //! Checks the login of a request, and passes the request to the handler of its route.
 
+use std::net::IpAddr;
 use std::sync::{Arc, LazyLock};
 
 use axum::body::Body;
@@ -17,6 +18,9 @@ use verbund_model::resource::Network;
 use verbund_texts::{in_language, t};
 
 use crate::exchange::{Call, Reply};
+use crate::listen::Entrance;
+use crate::sign_in::browsers::Door;
+use crate::sign_in::programs;
 use crate::{Portal, api, broker, gate};
 
 const BROKER: &str = "/v2/";
@@ -29,16 +33,24 @@ static ROUTER: LazyLock<Router> = LazyLock::new(|| {
     api::routes().route(BROKER, broker.clone()).route("/v2/{*rest}", broker).fallback(unknown)
 });
 
-/// Answers a request in its language. Calls `logged_in` if its name and password are right.
+/// Answers a request in its language. Calls `logged_in` if it has a right password, token or cookie.
 ///
 /// The checks come before the router, so that a stranger cannot learn which paths and methods
 /// exist.
 pub async fn answer(
     portal: &Arc<Portal>,
-    network: Network,
+    entrance: &Entrance,
+    address: IpAddr,
     request: Request<Incoming>,
     logged_in: impl FnOnce(),
 ) -> Response {
+    let is_for_programs =
+        matches!(request.uri().path().split('/').nth(1), Some("v1" | "v2" | "livez"));
+    if let (Some(url), Some(pages), false) = (&entrance.url, &portal.pages, is_for_programs) {
+        let door = Door { portal, pages, url, is_internet: entrance.network == Network::Internet };
+        return door.answer(address, request, logged_in).await;
+    }
+
     let (language, id) =
         (preferred_language(request.headers()), format!("{:016x}", rand::random::<u64>()));
     let uri = request.uri().clone();
@@ -47,11 +59,17 @@ pub async fn answer(
         if uri.path() == "/livez" {
             return Ok(Reply::bytes(StatusCode::OK, "text/plain", b"ok\n".to_vec()));
         }
-        let caller = gate::identify(&portal.callers, request.headers())?;
+        let caller = match (programs::token(request.headers()), &entrance.url) {
+            (Some(token), Some(url)) => {
+                let (caller, borrowed) = programs::identify(portal, url, token).await?;
+                (caller, Some(borrowed))
+            }
+            _ => (gate::identify(&portal.callers, request.headers())?, None),
+        };
         logged_in();
-        caller.check_rate()?;
+        caller.0.check_rate()?;
 
-        let call = Call::read(Arc::clone(portal), caller, network, request, &id).await?;
+        let call = Call::read(Arc::clone(portal), caller, entrance.network, request, &id).await?;
         let mut request = Request::new(Body::empty());
         (*request.method_mut(), *request.uri_mut()) = (call.head.method.clone(), uri.clone());
         request.extensions_mut().insert(Arc::new(call));

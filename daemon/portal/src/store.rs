@@ -1,5 +1,5 @@
-//! The file with what the federation does not know: delivered events, ticket references and
-//! bindings.
+//! The file with what the federation does not know: delivered events, ticket references, bindings,
+//! the earlier names of clients, and the key for pseudonyms.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -18,6 +18,10 @@ const DELIVERED: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new(
 const STARTED: TableDefinition<'_, &str, Millis> = TableDefinition::new("started");
 /// By order and binding id: the hash of the request that created the binding.
 const BINDINGS: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new("bindings");
+/// The name of each client that the portal has ever had.
+const CLIENTS: TableDefinition<'_, &str, ()> = TableDefinition::new("clients");
+/// By purpose: a secret key.
+const KEYS: TableDefinition<'_, &str, [u8; 32]> = TableDefinition::new("keys");
 
 /// What a receiver has got last of a resource.
 #[derive(Serialize, Deserialize)]
@@ -84,6 +88,35 @@ impl Store {
         drop(table);
         transaction.commit()?;
         Ok(started)
+    }
+
+    /// Returns the key for pseudonyms, which is created at the first call.
+    pub fn pseudonym_key(&self) -> Result<[u8; 32], Failure> {
+        let transaction = self.0.begin_write()?;
+        let mut table = transaction.open_table(KEYS)?;
+        let key = table.get("pseudonyms")?.map_or_else(rand::random, |found| found.value());
+        table.insert("pseudonyms", key)?;
+        drop(table);
+
+        transaction.commit()?;
+        Ok(key)
+    }
+
+    /// Notes the names of the present clients. Returns them with all earlier ones.
+    pub fn known_clients<'a>(
+        &self,
+        present: impl Iterator<Item = &'a String>,
+    ) -> Result<Vec<String>, Failure> {
+        let transaction = self.0.begin_write()?;
+        let mut table = transaction.open_table(CLIENTS)?;
+        for name in present {
+            table.insert(name.as_str(), ())?;
+        }
+        let all = table.iter()?.map(|row| Ok(row?.0.value().to_owned())).collect();
+        drop(table);
+
+        transaction.commit()?;
+        all
     }
 
     pub fn set_delivered(

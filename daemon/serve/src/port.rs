@@ -154,12 +154,13 @@ impl Federation for Port {
             trust_domain: keys.trust_domain().clone(),
             subject: Subject::User(order.name),
         };
+        let left = order.until.map(|until| until.saturating_sub(self.now()).max(1_000));
         let request = LeafRequest {
             spiffe_id: id.clone(),
             key,
             dns_names: Vec::new(),
             ip_addresses: Vec::new(),
-            lifetime: USER_LIFETIME,
+            lifetime: left.map_or(USER_LIFETIME, Duration::from_millis).min(USER_LIFETIME),
         };
 
         let unavailable = |error: &(dyn std::error::Error + 'static)| IssueError::Unavailable {
@@ -227,10 +228,8 @@ impl Port {
     /// not.
     fn view(&self, state: Arc<State>, age: Duration) -> View {
         let node = self.node.clone();
-        View {
-            state: Arc::new(StateReader::new(state, move |key: &KeyId| node.distrusts_key(key))),
-            age,
-        }
+        let distrusts = move |key: &KeyId| node.distrusts_key(key);
+        View { state: Arc::new(StateReader::new(state, self.now(), distrusts)), age }
     }
 
     fn submit_error(&self, error: verbund_node::SubmitError) -> SubmitError {

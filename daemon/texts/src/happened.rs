@@ -68,6 +68,16 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "an image has a new critical vulnerability; the report about the cluster names it: verbund check --cluster {0}",
         "ein Image hat eine neue kritische Schwachstelle; der Bericht über den Cluster nennt sie: verbund check --cluster {0}",
     ),
+    (
+        verbund_model::catalogue::IncidentMessage::REASON,
+        "the description is sealed; customer and provider find it in the order",
+        "die Beschreibung ist versiegelt; Kunde und Anbieter finden sie in der Bestellung",
+    ),
+    (
+        "a change was refused halfway; the provider must restore the workload",
+        "a change was refused halfway; the provider must restore the workload",
+        "eine begonnene Änderung wurde abgelehnt; der Anbieter muss das Fachverfahren wiederherstellen",
+    ),
 ];
 
 /// The words in the log for a drill, and for an incident whose standby may lack rows.

@@ -26,9 +26,9 @@ pub use happened::{happened, is_about_missing_rows, is_drill, verdict_of};
 pub use lang::Lang;
 pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
-pub use parsing::{form, parse_error};
+pub use parsing::{form, not_decimal, parse_error};
 pub use phrase::phrase;
-pub use time::{age, local, local_of, millis_of, naive, utc};
+pub use time::{age, day, local, local_of, millis_of, naive, utc};
 pub use yaml::yaml;
 
 /// Includes the message files. Each has the same name and the same messages in both languages.
@@ -78,6 +78,8 @@ files!(
     "root.ftl",
     "rules.ftl",
     "secret.ftl",
+    "services.ftl",
+    "sign-in.ftl",
     "standby.ftl",
     "status.ftl",
     "suspension.ftl",

@@ -147,7 +147,7 @@ fn of_model(text: &str) -> Option<String> {
 
     let (got, reason) = text.strip_prefix('"')?.rsplit_once("\" is ")?;
     if let Some(example) = reason.strip_prefix("not a number with up to 6 decimals; write ") {
-        return Some(t!("words-not-decimal", got = got, example = example));
+        return Some(not_decimal(got, example));
     }
 
     Some(match reason.split([':', ';']).next()? {
@@ -212,6 +212,15 @@ fn parts<'a>(text: &'a str, template: &str) -> Option<Vec<&'a str>> {
         rest = &rest[end + words.len()..];
     }
     rest.is_empty().then_some(parts)
+}
+
+/// Says that a text is not a number, and what to write instead.
+#[must_use]
+pub fn not_decimal(got: &str, example: &str) -> String {
+    if example == verbund_model::catalogue::DecimalError::ANY {
+        return t!("words-not-decimal-at-all", got = got);
+    }
+    t!("words-not-decimal", got = got, example = example)
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Formats times: local with offset for users, UTC for programs.
 
 use jiff::{Timestamp, tz::TimeZone};
+use verbund_model::local::Date;
 use verbund_model::resource::Millis;
 
 /// Formats a time as local time with its offset: `2026-11-22 17:04:31 +01:00`.
@@ -43,6 +44,16 @@ pub fn local_of(text: &str) -> String {
 #[must_use]
 pub fn millis_of(text: &str) -> Option<Millis> {
     u64::try_from(text.parse::<Timestamp>().ok()?.as_millisecond()).ok()
+}
+
+/// Formats a day as readers of the current language write it.
+#[must_use]
+pub fn day(date: Date) -> String {
+    let text = date.to_string();
+    match text.split('-').collect::<Vec<_>>()[..] {
+        [year, month, day] if crate::lang() == crate::Lang::De => format!("{day}.{month}.{year}"),
+        _ => text,
+    }
 }
 
 /// Formats a duration in its largest unit: `340 ms`, `12 s`, `5 min`, `3 h`, `12 d`.

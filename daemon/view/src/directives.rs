@@ -12,7 +12,7 @@ use verbund_model::resource::{Absence, AbsentNode, Recovery, SignedDirective, Wa
 use verbund_model::{OrgName, SiteName, UserId};
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::act;
-use verbund_operations::members::exclusion::Unchanged;
+use verbund_operations::members::exclusion::{Customers, Unchanged};
 use verbund_operations::workloads::placing;
 use verbund_texts::{groups, listed, local, t};
 
@@ -187,6 +187,7 @@ pub fn impact_facts(impact: &Impact, unchanged: &Unchanged) -> Table {
     row(t!("impact-users"), list(&mut impact.users.iter().cloned()));
     row(t!("impact-owner-stays"), list(&mut unchanged.owners.iter().map(owner)));
     row(t!("impact-offerings"), list(&mut impact.offerings.iter().map(ToString::to_string)));
+    row(t!("impact-customers"), list(&mut customers(&unchanged.customers).into_iter()));
     row(t!("impact-secrets"), list(&mut impact.secrets.iter().cloned()));
     row(t!("impact-findings"), list(&mut impact.findings.iter().map(ToString::to_string)));
     row(t!("impact-orphaned"), list(&mut impact.orphaned.iter().map(ToString::to_string)));
@@ -252,6 +253,19 @@ pub fn goes_to(one: &Moved) -> String {
     }
 }
 
+/// Says what an exclusion does to the orders of customers, if there are any.
+fn customers(Customers { names, running, failing }: &Customers) -> Option<String> {
+    (!names.is_empty()).then(|| {
+        t!("impact-orders", customers = listed(names), running = *running, failing = *failing)
+    })
+}
+
+/// Returns the task to inform the customers of excluded organisations, if there are any.
+#[must_use]
+pub fn customers_to_tell(all: &Customers) -> Option<String> {
+    customers(all).map(|orders| t!("directive-to-do-customers", orders = orders))
+}
+
 /// Returns the tasks that remain after an exclusion. Without its impact, the text is general.
 pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String> {
     let Some(impact) = impact else { return vec![t!("directive-to-do")] };
@@ -275,6 +289,7 @@ pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String
         all.push(t!("directive-to-do-findings", findings = listed(&impact.findings)));
     }
 
+    all.extend(customers_to_tell(&unchanged.customers));
     all.extend(
         unchanged
             .owners
@@ -354,6 +369,7 @@ mod tests {
         let unchanged = Unchanged {
             voters: ["nord".parse().unwrap()].into(),
             owners: [("dataport".parse().unwrap(), ["anna".parse().unwrap()].into())].into(),
+            customers: Default::default(),
         };
 
         let shown = impact(&impact_of(&all, true), &unchanged);

@@ -12,6 +12,8 @@ use verbund_model::resource::{Millis, Organisation};
 use verbund_model::view::Kind;
 use verbund_operations::cache::lists::Lists;
 use verbund_operations::services::catalogue;
+use verbund_operations::services::order::request::OrderRequest;
+use verbund_operations::services::order::statement::Requests;
 
 use crate::sheet::as_text;
 
@@ -22,6 +24,8 @@ struct Charge<'a> {
     /// `None` if the version is no longer kept.
     offer: Option<&'a Offer>,
     organisations: &'a [Arc<Organisation>],
+    /// `None` if the reader cannot open it.
+    request: Option<&'a OrderRequest>,
 }
 
 type Column = (&'static str, fn(&Charge<'_>) -> String);
@@ -73,12 +77,19 @@ const COLUMNS: &[Column] = &[
     ("SkuPriceId", |it| {
         format!("{}/{}/{}/{}", it.statement.entry, it.line.plan, it.line.unit, it.line.version)
     }),
+    // FOCUS allows further columns with this prefix.
+    ("x_LeitwegId", |it| it.requested(|request| &request.leitweg_id)),
+    ("x_OrderReference", |it| it.requested(|request| &request.reference)),
 ];
 
 impl Charge<'_> {
     fn name(&self, organisation: &OrgName) -> String {
         let found = self.organisations.iter().find(|one| one.name == *organisation);
         found.map_or_else(|| organisation.to_string(), |one| as_text(one.display_name.clone()))
+    }
+
+    fn requested(&self, field: fn(&OrderRequest) -> &Option<String>) -> String {
+        self.request.and_then(|request| field(request).clone()).map(as_text).unwrap_or_default()
     }
 
     fn category(&self) -> Category {
@@ -119,7 +130,11 @@ fn product(price: Decimal, quantity: Decimal) -> String {
 }
 
 /// Returns a row for each line of the statements, below a heading.
-pub async fn csv(lists: &impl Lists, statements: &[MonthlyStatement]) -> Result<Vec<u8>, Failure> {
+pub async fn csv(
+    lists: &impl Lists,
+    statements: &[MonthlyStatement],
+    requests: &Requests,
+) -> Result<Vec<u8>, Failure> {
     let (organisations, mut offers) = (lists.all_typed(Kind::Organisation).await?, BTreeMap::new());
     let mut out = csv::Writer::from_writer(Vec::new());
     out.write_record(COLUMNS.iter().map(|(name, _)| name))?;
@@ -130,8 +145,13 @@ pub async fn csv(lists: &impl Lists, statements: &[MonthlyStatement]) -> Result<
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(place) => place.insert(offer(lists, statement, line).await?),
             };
-            let charge =
-                Charge { statement, line, offer: offer.as_deref(), organisations: &organisations };
+            let charge = Charge {
+                statement,
+                line,
+                offer: offer.as_deref(),
+                organisations: &organisations,
+                request: requests.get(&statement.order),
+            };
             out.write_record(COLUMNS.iter().map(|(_, cell)| cell(&charge)))?;
         }
     }

@@ -11,7 +11,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_operations::members::proposal::act;
-use verbund_operations::services::catalogue::Entry;
+use verbund_operations::services::catalogue::{Card, Entry};
 use verbund_operations::workloads::silence::Silences;
 use verbund_operations::workloads::{database, files, placing, silence};
 use verbund_texts::{listed, local_of, t};
@@ -322,7 +322,7 @@ fn availability(statement: &Resource) -> String {
 }
 
 fn entry_title(entry: &Resource) -> String {
-    from_resource(entry).map(|entry: Entry| entry.title).unwrap_or_default()
+    from_resource(entry).map(|entry| Card::from(&entry).title).unwrap_or_default()
 }
 
 fn entry_state(entry: &Resource) -> String {
@@ -532,6 +532,19 @@ fn columns(kind: Kind) -> &'static [Column] {
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
         Kind::NodeAbsence => &[column!("column-until": "/spec/until", time)],
+        Kind::SignIn => &[
+            column!("column-organisation": "/spec/organisation"),
+            column!("column-user": "/spec/user"),
+            column!("column-pseudonym": "/spec/subject"),
+            column!("column-roles": "/spec/roles"),
+            column!("column-until": "/spec/until", time),
+        ],
+        Kind::OrderEvent => &[
+            column!("column-time": "/spec/at", time),
+            column!("column-what": "/spec/act"),
+            column!("column-organisation": "/spec/organisation"),
+            column!("column-author": "/spec/author"),
+        ],
         Kind::OrganisationKey => &[column!("column-key": "/spec/key")],
         Kind::CatalogueVersion => &[
             column!("page-provider": "/spec/organisation"),

@@ -31,6 +31,11 @@ pub fn unit(name: &UnitName) -> String {
         Some(Unit::CpuHour) => t!("unit-cpu-hour"),
         Some(Unit::MemoryGibHour) => t!("unit-memory-gib-hour"),
         Some(Unit::StorageGibHour) => t!("unit-storage-gib-hour"),
+        // Providers can only use lower case, but German nouns begin with a capital.
+        None if verbund_texts::lang() == Lang::De => {
+            let (first, rest) = name.as_str().split_at(1);
+            first.to_uppercase() + rest
+        }
         None => name.to_string(),
     }
 }

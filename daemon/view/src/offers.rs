@@ -3,7 +3,7 @@
 use verbund_model::catalogue::{Approval, Category, LifeCycle, Offer, OrderTerms};
 use verbund_operations::services::catalogue::facts::Facts;
 use verbund_operations::services::order::request::allowed_values;
-use verbund_texts::{listed, local_of, t};
+use verbund_texts::{day, listed, local_of, t};
 
 use crate::{Table, numbers, terms};
 
@@ -44,7 +44,7 @@ pub fn service(offer: &Offer, facts: &Facts) -> Table {
     let (promises, last) =
         (&offer.promises, offer.orderable_until.unwrap_or(offer.supported_until));
     let (from, until, supported) =
-        (offer.orderable_from.to_string(), last.to_string(), offer.supported_until.to_string());
+        (day(offer.orderable_from), day(last), day(offer.supported_until));
 
     table([
         (t!("page-category"), category(offer.category)),

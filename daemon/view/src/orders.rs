@@ -1,7 +1,10 @@
 //! An order with its request and its monthly statements.
 
 use serde_json::Value;
-use verbund_model::catalogue::{MonthlyStatement, Order, OrderState};
+use verbund_model::catalogue::{
+    Decimal, MonthlyStatement, Order, OrderAct, OrderEvent, OrderState, StatementLine, Unit,
+};
+use verbund_operations::services::order::ending::Outlook;
 use verbund_operations::services::order::request::OrderRequest;
 use verbund_operations::services::order::state_word;
 use verbund_texts::{age, listed, local, t};
@@ -23,7 +26,13 @@ pub fn state(order: &Order) -> String {
 /// Says what the state means, and what happens next.
 #[must_use]
 pub fn meaning(order: &Order) -> String {
-    let (provider, until) = (order.provider.as_str(), order.until.map(local).unwrap_or_default());
+    meaning_with(order, order.provider.as_str())
+}
+
+/// Like [`meaning`], with another name for the provider.
+#[must_use]
+pub fn meaning_with(order: &Order, provider: &str) -> String {
+    let until = order.until.map(local).unwrap_or_default();
 
     match order.state {
         OrderState::Failed | OrderState::Closed if order.provider_excluded => {
@@ -38,8 +47,20 @@ pub fn meaning(order: &Order) -> String {
             t!("order-means-cleaning", provider = provider)
         }
         OrderState::Waiting => t!("order-means-waiting", provider = provider),
+        OrderState::Providing if is_overdue(order) => {
+            t!("order-means-overdue", provider = provider, since = local(order.since))
+        }
         OrderState::Providing => t!("order-means-providing", provider = provider),
-        OrderState::Active => t!("order-means-active"),
+        OrderState::Active => order.refused_change().map_or_else(
+            || t!("order-means-active"),
+            |reason| {
+                t!(
+                    "order-means-change-refused",
+                    provider = provider,
+                    reason = reason.replace('\n', " ")
+                )
+            },
+        ),
         OrderState::Ending => t!("order-means-ending", until = until),
         OrderState::Retained => t!("order-means-retained", provider = provider, until = until),
         OrderState::Closed => t!("order-means-closed"),
@@ -47,6 +68,77 @@ pub fn meaning(order: &Order) -> String {
         OrderState::Withdrawn => t!("order-means-withdrawn"),
         OrderState::Failed => t!("order-means-failed", provider = provider),
     }
+}
+
+/// Returns true if nothing shows that the provider has begun to set a service up. A delivery stores
+/// the access data first, within seconds.
+#[must_use]
+pub fn is_overdue(order: &Order) -> bool {
+    const PATIENCE: u64 = 60_000;
+    order.state == OrderState::Providing
+        && order.access.is_none()
+        && order.since + PATIENCE < verbund_client::now()
+}
+
+/// Says when the service stops after notice, what it costs until then, and when the data is deleted.
+#[must_use]
+pub fn outlook(Outlook { stops, deleted, remaining }: Outlook) -> Vec<String> {
+    let stop =
+        stops.map_or_else(|| t!("order-stops-at-once"), |at| t!("order-stops-at", at = local(at)));
+    let costs = (remaining > Decimal::ZERO)
+        .then(|| t!("order-costs-remain", euros = numbers::euros(remaining)));
+    [stop].into_iter().chain(costs).chain([t!("order-data-deleted", at = local(deleted))]).collect()
+}
+
+/// Describes a step in the history of an order.
+#[must_use]
+pub fn event(event: &OrderEvent) -> String {
+    let plan =
+        t!("order-plan-value", plan = event.plan.as_str(), version = event.version.to_string());
+    let closes = event.message.as_ref().is_some_and(|message| message.closes);
+
+    let text = match event.act {
+        OrderAct::Placed => t!("order-act-placed", plan = plan),
+        OrderAct::ChangeRequested => t!("order-act-change-requested", plan = plan),
+        OrderAct::ConsentChanged => t!("order-act-consent-changed"),
+        OrderAct::Withdrawn => t!("order-act-withdrawn"),
+        OrderAct::Notice => t!("order-act-notice"),
+        OrderAct::DataReleased => t!("order-act-data-released"),
+        OrderAct::Approved => t!("order-act-approved", plan = plan),
+        OrderAct::Refused => t!("order-act-refused"),
+        OrderAct::ChangeRefused => t!("order-act-change-refused"),
+        OrderAct::AccessSet => t!("order-act-access-set"),
+        OrderAct::Provided => t!("order-act-provided"),
+        OrderAct::Changed => t!("order-act-changed", plan = plan),
+        OrderAct::Stopped => t!("order-act-stopped"),
+        OrderAct::Cleared => t!("order-act-cleared"),
+        OrderAct::Exported => t!("order-act-exported"),
+        OrderAct::Drilled => t!("order-act-drilled"),
+        OrderAct::Reported | OrderAct::Replied if closes => t!("order-act-closed-incident"),
+        OrderAct::Reported | OrderAct::Replied => t!("order-act-message"),
+    };
+    event.reason.as_ref().map_or_else(|| text.clone(), |reason| format!("{text}: {reason}"))
+}
+
+/// Returns the quantity of a line. A part of a month is a time, because `0.000157` says nothing.
+fn quantity(statement: &MonthlyStatement, line: &StatementLine) -> String {
+    const DAY: u64 = 24 * 60 * 60 * 1000;
+    let is_part = Unit::named(&line.unit) == Some(Unit::Month) && line.quantity < Decimal::whole(1);
+    let Some(millis) = u64::try_from(line.measure.0).ok().filter(|_| is_part) else {
+        return numbers::quantity(line.quantity);
+    };
+
+    let days = (statement.month.end() - statement.month.start() + DAY / 2) / DAY;
+    let time = match millis {
+        0..DAY => age(millis),
+        _ => t!(
+            "statement-days",
+            days = numbers::quantity(Decimal::from_millionths(
+                i128::from(millis * 10 / DAY) * 100_000
+            ))
+        ),
+    };
+    t!("statement-part-of-month", time = time, days = days)
 }
 
 /// Returns what every member can see of an order.
@@ -184,7 +276,7 @@ pub fn lines(statement: &MonthlyStatement) -> Table {
                 |month| t!("statement-correction", unit = unit.as_str(), month = month.to_string()),
             ),
             t!("order-plan-value", plan = line.plan.as_str(), version = line.version.to_string()),
-            numbers::quantity(line.quantity),
+            quantity(statement, line),
             numbers::euros(line.price),
             numbers::euros(line.cost),
         ]);
@@ -208,6 +300,6 @@ mod tests {
 
         let partly = MonthlyStatement { unmeasured_millis: 5 * 86_400_000, ..whole.clone() };
         assert_eq!(availability(&partly), format!("{}, 5 d not measured", availability(&whole)));
-        assert!(sums(&partly).render().to_lowercase().contains("not measured (no quorum)"));
+        assert!(sums(&partly).render().to_lowercase().contains("not measured"));
     }
 }

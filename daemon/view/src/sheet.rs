@@ -83,6 +83,7 @@ mod tests {
                 owner: Some(owner),
                 number: None,
                 display_name: None,
+                subject: None,
             }),
             kind: "openChange".to_owned(),
             subject: None,

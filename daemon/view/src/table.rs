@@ -155,10 +155,10 @@ pub fn capitals(name: &str) -> String {
 /// Replaces characters that could control a terminal.
 const HIDDEN: char = '\u{fffd}';
 
-/// Replaces control characters, except tabs, in a line from others.
+/// Replaces control characters, except tabs, in a line from others. A line break becomes a space.
 #[must_use]
 pub fn clean_line(line: &str) -> String {
-    line.chars().map(|c| if c.is_control() && c != '\t' { HIDDEN } else { visible(c) }).collect()
+    clean_text(line).replace('\n', " ")
 }
 
 /// Replaces control characters, except tabs and line ends, and marks that change the reading

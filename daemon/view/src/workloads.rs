@@ -37,7 +37,17 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
         FailoverAuthority::Manual => t!("failover-manual"),
     };
     table.row(vec![t!("workload-failover"), authority]);
-    let goals = t!("workload-goals-value", rto = spec.rto, rpo = spec.rpo, stop = spec.stop_budget);
+    // An RTO of 0 is not stated, and an RPO means nothing without data that is copied.
+    let goals = [
+        Some(if spec.rto == 0 {
+            t!("workload-goal-no-rto")
+        } else {
+            format!("RTO {} s", spec.rto)
+        }),
+        (spec.rpo > 0 || spec.data.is_some()).then(|| format!("RPO {} s", spec.rpo)),
+        Some(t!("workload-goal-stop", stop = spec.stop_budget)),
+    ];
+    let goals = verbund_texts::listed(goals.into_iter().flatten());
     table.row(vec![t!("workload-goals"), goals]);
 
     if let Some(data) = spec.database() {

@@ -70,7 +70,10 @@ impl State {
     fn command(&mut self, at: LogId, bytes: &[u8], verifier: &dyn SignatureVerifier) -> Applied {
         let next = self.progress.time;
         let (now, author) = match Entry::from_bytes(bytes) {
-            Ok(entry) => (entry.stamp.max(next), self.authenticate(&entry.envelope, verifier)),
+            Ok(entry) => {
+                let now = entry.stamp.max(next);
+                (now, self.authenticate(&entry.envelope, verifier, now))
+            }
             Err(error) => (next, Err(entry_refusal(error))),
         };
         self.note_gap(now);

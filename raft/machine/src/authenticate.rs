@@ -4,6 +4,8 @@
 //! The error texts are this crate's own instead of a decoder's, because they are part of the audit
 //! log. The API that accepts envelopes gives authors more detail.
 
+use std::borrow::Cow;
+
 use verbund_identity::envelope::EnvelopeError;
 use verbund_identity::statement::StatementError;
 use verbund_identity::{Authentication, Envelope, SignatureVerifier, Statement, is_fixed_form};
@@ -36,6 +38,7 @@ impl State {
         &self,
         envelope: &[u8],
         verifier: &dyn SignatureVerifier,
+        now: Millis,
     ) -> Result<Authenticated, Refusal> {
         let envelope = Envelope::from_bytes(envelope).map_err(envelope_refusal)?;
         let signature = match &envelope.authentication {
@@ -50,7 +53,7 @@ impl State {
         Self::check_statement_form(&envelope, &statement)?;
         self.check_federation(&statement)?;
 
-        let registered = self.check_key(&envelope.key)?;
+        let registered = &self.check_key(&envelope.key, now)?;
         self.check_algorithm(registered)?;
         let author = &registered.key;
         if !is_fixed_form(author.algorithm(), signature)
@@ -79,7 +82,7 @@ impl State {
     /// requests that are not commands but need the same right. Fails with the refusal that the
     /// command would get.
     pub fn authorise(&self, key: &KeyId, command: &Command, now: Millis) -> Result<(), Refusal> {
-        let registered = self.check_key(key)?;
+        let registered = &self.check_key(key, now)?;
         self.check_algorithm(registered)?;
         crate::authority::check(self, command, key, &registered.owner, now)
     }
@@ -92,10 +95,11 @@ impl State {
         name: &WorkloadName,
         now: Millis,
     ) -> Result<(), Refusal> {
+        self.check_personal(key)?;
         let Some(owner) = self.last_owner(name).filter(|_| self.workload(name).is_none()) else {
             return self.authorise(key, &Command::DeleteWorkload { name: name.clone() }, now);
         };
-        let registered = self.check_key(key)?;
+        let registered = &self.check_key(key, now)?;
         self.check_algorithm(registered)?;
         let needed = Needed::Role(UserRole::Softwarebetreiber, Scope::Organisation(owner));
         crate::authority::may(self, needed, key, &registered.owner, now)?;
@@ -123,8 +127,8 @@ impl State {
 
     /// Returns the key as registered at this index. Fails if it was revoked or its owner may not
     /// act.
-    fn check_key(&self, key: &KeyId) -> Result<&RegisteredKey, Refusal> {
-        let registered = &self.key(key).ok_or(Refusal::UnknownKey { key: *key })?.value;
+    fn check_key(&self, key: &KeyId, now: Millis) -> Result<Cow<'_, RegisteredKey>, Refusal> {
+        let registered = self.author_key(key, now).ok_or(Refusal::UnknownKey { key: *key })?;
         if registered.revoked {
             return Err(Refusal::KeyRevoked { key: *key });
         }

@@ -4,12 +4,14 @@
 //! |---|---|
 //! | m coordinators | propose and approve: admissions; handovers of an excluded organisation's workloads; policies, timings, the crypto profile, formats and directives; replacing a voter by hand; the set of coordinators; an organisation's new administrator; a site's next trust anchor |
 //! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks and DNS zones; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
-//! | organisation's administrator | its name and contact, users, keys, role bindings, its key for orders, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
+//! | organisation's administrator | its name and contact, users, keys, role bindings, its key for orders, ending sign-ins, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
 //! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes and their absences, clusters and their addresses, evidence, requesting exceptions, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
 //! | Softwarebetreiber | its own workloads: apply, delete, secrets, failover, relocate, failback, drill, changes, incidents, requesting exceptions; taking over workloads that are handed to its organisation |
 //! | Cloud-Service-Anbieter | its own offerings; the provider's steps and the incidents of their orders |
 //! | Cloud-Service-Kunde | its own orders and consents; reporting incidents of workloads that hold its data |
 //! | user | write its own sealing key |
+//! | portal | write and end its sign-ins, and write its sealing key; nothing else, whatever other roles it has |
+//! | sign-in | with the roles that were lent: steps of orders except releasing data; incidents; applying and deleting the named workloads and their secrets |
 //! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; ending absences; its crypto abilities; confirming that it trusts a new anchor; measured evidence about its site and that site's clusters; vulnerabilities in these clusters |
 //! | node, coordinator | submit a directive, which proves itself |
 //! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
@@ -27,10 +29,10 @@ use verbund_model::resource::{
 };
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
-use crate::format::{COORDINATORS_DELETE_ENTRIES, ORDERS};
+use crate::format::{COORDINATORS_DELETE_ENTRIES, ORDERS, SIGN_INS};
 use crate::object::label;
 use crate::state::State;
-use crate::written;
+use crate::{sign_in, written};
 
 /// The author that a command needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -350,6 +352,7 @@ pub(crate) fn check(
     owner: &KeyOwner,
     now: Millis,
 ) -> Result<(), Refusal> {
+    state.check_lending(command, key, owner)?;
     may(state, needed(command, state), key, owner, now)
 }
 
@@ -371,8 +374,8 @@ pub(crate) fn may(
             Needed::Role(role, scope) | Needed::CoordinatorOr(role, scope),
             KeyOwner::User { organisation, user },
         ) => {
-            let binding = state.role_binding(&(organisation.clone(), user.clone(), *role));
-            binding.is_some_and(|binding| counts(organisation, &binding.value.sites, *scope))
+            let binding = state.role_of(key, (organisation, user), *role);
+            binding.is_some_and(|binding| counts(organisation, &binding.sites, *scope))
         }
         (Needed::EitherRole(roles, scope), _) => roles
             .iter()
@@ -411,7 +414,9 @@ pub(crate) fn may(
         };
     }
 
-    Err(Refusal::NotAuthorised { author: author(key, owner), needed: needed.to_phrase() })
+    let lent = state.sign_in(key).map(|held| sign_in::author(&held.value));
+    let author = lent.unwrap_or_else(|| author(key, owner));
+    Err(Refusal::NotAuthorised { author, needed: needed.to_phrase() })
 }
 
 /// Returns true if a role in `organisation`, limited to `sites` (empty: no limit), covers the
@@ -477,6 +482,7 @@ pub fn can_give(
     let has = |wanted: &[O]| wanted.iter().any(|role| roles.contains(role));
     match role {
         UserRole::Administrator | UserRole::Auditor => true,
+        UserRole::Portal => format >= SIGN_INS,
         UserRole::Plattformbetreiber => has(&[O::Plattformbetreiber]),
         UserRole::Softwarebetreiber => has(&[O::Softwarebetreiber]),
         UserRole::CloudServiceAnbieter => {

@@ -340,6 +340,7 @@ impl CommandContext<'_> {
         let id = verbund_identity::key_id(key);
         self.state.never_excluded_key(&id)?;
         self.absent::<verbund_model::resource::RegisteredKey>(&id)?;
+        self.absent::<verbund_model::resource::SignIn>(&id)?;
         Ok(id)
     }
 

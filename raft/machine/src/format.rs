@@ -6,7 +6,10 @@
 //! exactly the same answer.
 
 use verbund_identity::{Statement, StatementError};
-use verbund_model::resource::{Action, DatabaseReport, ExceptionSubject, FailoverAuthority};
+use verbund_model::catalogue::OrderStep;
+use verbund_model::resource::{
+    Action, DatabaseReport, ExceptionSubject, FailoverAuthority, UserRole,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
 
@@ -24,7 +27,7 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back |
 pub const FORMAT: u32 = 7;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
@@ -32,7 +35,13 @@ pub const DATABASE_CHECKS: u32 = 7;
 pub const DATA_COPIES: u32 = 7;
 /// From this format on, the state contains evidence about rules, and exceptions from them.
 pub const RULES: u32 = 7;
-/// From this format on, statements do not count time without a quorum as available.
+/// From this format on, users can have the role `portal`, and write sign-ins.
+pub const SIGN_INS: u32 = 7;
+/// From this format on, orders have a history with sealed messages, and steps can name the digest
+/// of an offer. A change of the sites alone needs no approval, a minimum term binds the plan, and a
+/// refused change is rolled back.
+pub const ORDER_HISTORY: u32 = 7;
+/// From this format on, statements do not count time without a quorum or an agent as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
 pub const ORDERS: u32 = 6;
@@ -86,6 +95,16 @@ pub fn format_of(command: &Command) -> u32 {
         Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
         Command::Propose { action: Action::AppointAdministrator { .. } }
         | Command::ReportDatabase { .. } => 6,
+        Command::BindRole { role: UserRole::Portal, .. }
+        | Command::UnbindRole { role: UserRole::Portal, .. } => SIGN_INS,
+        Command::Order {
+            step:
+                OrderStep::Place { offer: Some(_), .. }
+                | OrderStep::Change { offer: Some(_), .. }
+                | OrderStep::Report(_)
+                | OrderStep::Reply(_),
+            ..
+        } => ORDER_HISTORY,
         Command::Order { .. } | Command::CloseMonth {} => ORDERS,
         Command::ApplyWorkload { spec, .. }
             if matches!(spec.failover, FailoverAuthority::WithinRpo) =>
@@ -129,6 +148,7 @@ const fn written_from(kind: Kind) -> u32 {
         }
         None if matches!(kind, Kind::DatabaseCheck) => DATABASE_CHECKS,
         None if matches!(kind, Kind::DataCopy) => DATA_COPIES,
+        None if matches!(kind, Kind::OrderEvent) => ORDER_HISTORY,
         None => 4,
     }
 }

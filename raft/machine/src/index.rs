@@ -6,7 +6,7 @@ mod orders;
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner, LicenceVeto,
-    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, UserRole, Verdict,
+    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn, UserRole, Verdict,
     Workload,
 };
 use verbund_model::{
@@ -53,6 +53,9 @@ pub(crate) struct Index {
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
     pub(crate) orders: Orders,
+    /// The sign-ins of each organisation and of each portal's user, by their end.
+    pub(crate) sign_ins: Sets<OrgName, (Millis, KeyId)>,
+    pub(crate) sign_ins_of_user: Sets<(OrgName, UserId), (Millis, KeyId)>,
 }
 
 /// A set for each key. Empty sets are removed.
@@ -150,6 +153,7 @@ impl Index {
                 self.orders.order(&held.value, present);
             }
             Object::Statement(held) => self.orders.statement(&held.value, present),
+            Object::SignIn(held) => self.sign_in(&held.value, present),
             _ => {}
         }
     }
@@ -184,6 +188,12 @@ impl Index {
                 self.live_keys.remove(&owner);
             }
         }
+    }
+
+    fn sign_in(&mut self, sign_in: &SignIn, present: bool) {
+        let SignIn { name, organisation, user, until, .. } = sign_in;
+        self.sign_ins.set(organisation, (*until, *name), present);
+        self.sign_ins_of_user.set(&(organisation.clone(), user.clone()), (*until, *name), present);
     }
 
     fn workload(&mut self, workload: &Workload, present: bool) {

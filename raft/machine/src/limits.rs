@@ -178,3 +178,21 @@ pub const MAX_APPOINTMENTS: u64 = 8;
 /// The precision with which the state records the last use of a coordinator's key. A smaller one
 /// would add a second change to almost every command.
 pub const PROOF_STEP: Millis = 24 * 60 * 60 * 1000;
+/// The longest sign-in.
+pub const MAX_SIGN_IN: Millis = 60 * 60 * 1000;
+/// How long a sign-in is kept after its end.
+pub const KEPT_SIGN_IN: Millis = 2 * MAX_SIGN_IN;
+/// Sign-ins of a portal's user that have not ended.
+pub const MAX_USER_SIGN_INS: u64 = 1_000;
+/// Sign-ins of an organisation, including those that have ended and must still be kept.
+pub const MAX_ORGANISATION_SIGN_INS: u64 = 10_000;
+/// Workloads that a sign-in names.
+pub const MAX_SIGN_IN_WORKLOADS: u64 = 16;
+/// Characters of a sign-in's source.
+pub const MAX_SIGN_IN_SOURCE: u64 = 200;
+/// Steps in the history of an order: the most recent ones. Messages are not counted.
+pub const KEPT_ORDER_STEPS: usize = 128;
+/// Messages about the incidents of an order: the most recent ones.
+pub const KEPT_ORDER_MESSAGES: usize = 256;
+/// Bytes of such a message before sealing.
+pub const MAX_MESSAGE_BYTES: u64 = 8 * 1024;

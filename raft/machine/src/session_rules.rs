@@ -184,6 +184,13 @@ impl CommandContext<'_> {
         if self.forget(id, u64::MAX, SWEEP_LIMIT) {
             self.state.tables.sessions.take(&place);
             self.state.index.session_ends.remove(&(until, id));
+
+            // Registered keys are kept permanently, and so is the number of their last session.
+            let (key, number) = place;
+            let last = self.state.tables.last_sessions.get(&key).map(|last| last.number);
+            if self.state.key(&key).is_none() && last == Some(number) {
+                self.state.tables.last_sessions.take(&key);
+            }
         }
     }
 }

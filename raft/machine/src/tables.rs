@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
-use crate::command::AwayPeriod;
+use crate::command::{AwayPeriod, BeforeChange};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
@@ -190,6 +190,7 @@ verbund_model::kinds!(tables! {
     last_owners: LastOwner,
     away_periods: AwayPeriod,
     gaps: GapEnd,
+    before_changes: BeforeChange,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

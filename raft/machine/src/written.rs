@@ -3,6 +3,7 @@
 
 use verbund_model::id::ResourceKey as _;
 use verbund_model::phrase::{self, Phrase};
+use verbund_model::resource::Millis;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Refusal, WrittenResource};
 
@@ -31,6 +32,11 @@ pub(crate) trait Written: Stored {
     /// Checks the other conditions for a deletion.
     fn check_deletion(&self, _context: &CommandContext<'_>) -> Result<(), Refusal> {
         Ok(())
+    }
+
+    /// Returns what stays after a deletion at `now`. `None` if nothing does.
+    fn ended(&self, _now: Millis) -> Option<Self> {
+        None
     }
 
     /// Applies the other changes that follow. `None` stands for a resource that does not exist yet,
@@ -123,7 +129,10 @@ impl CommandContext<'_> {
         let missing = || Refusal::NotFound { what: Phrase::Resource(T::KIND, shown(name)) };
         let found = named::<T>(self.state, name).ok_or_else(missing)?.value.clone();
         found.check_deletion(self)?;
-        self.delete::<T>(&found.key());
+        match found.ended(self.now) {
+            Some(ended) => self.put(ended),
+            None => self.delete::<T>(&found.key()),
+        }
         T::follow(Some(&found), None, self);
         Ok(self.changed())
     }

@@ -2,12 +2,14 @@
 //! costs.
 
 mod decimal;
+mod history;
 mod offer;
 mod order;
 mod parameters;
 mod statement;
 
 pub use decimal::{Decimal, DecimalError};
+pub use history::{IncidentMessage, OrderAct, OrderEvent};
 pub use offer::{
     Approval, CatalogueVersion, Category, LifeCycle, Offer, OfferVersion, OrderTerms, Price,
     Promises, ServiceLevel, ServicePlan, Support, VersionError,

@@ -337,6 +337,20 @@ macro_rules! kinds {
                     "secrets", "lossAccepted", "returnsKeptFiles", "gap"
                 ] times []
             }
+            /// A short-lived key from a portal, named by its id. It stays in the list for at least
+            /// two hours after its end.
+            SignIn: $crate::resource::SignIn {
+                "sign-ins", "sign-in", 74;
+                sign_ins, sign_in: $crate::KeyId = |sign_in| sign_in.name;
+                status [] times ["until"]
+            }
+            /// A step in the history of an order, named `order.index`.
+            OrderEvent: $crate::catalogue::OrderEvent {
+                "order-events", "the event of order", 75;
+                order_events, order_event: ($crate::catalogue::OrderName, u64) =
+                    |event| (event.order.clone(), event.index);
+                status [] times ["at"]
+            }
         }
     };
 }
@@ -360,6 +374,7 @@ macro_rules! written_kinds {
             SealedSignature: $crate::resource::SealedSignature, 6, name;
             OrganisationKey: $crate::resource::OrganisationKey, 6, organisation;
             NodeAbsence: $crate::resource::NodeAbsence, 7, node;
+            SignIn: $crate::resource::SignIn, 7, name;
         }
     };
 }

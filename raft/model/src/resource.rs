@@ -30,6 +30,7 @@ mod replication;
 mod review;
 mod sealing;
 mod secret;
+mod sign_in;
 mod site;
 mod succession;
 mod suspension;
@@ -85,6 +86,7 @@ pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Repl
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};
+pub use sign_in::SignIn;
 pub use site::{Der, Node, NodeStanding, Site};
 pub use succession::{Succession, Voucher};
 pub use suspension::Suspension;

@@ -4,14 +4,19 @@ use maud::{DOCTYPE, Markup, html};
 use verbund_texts::{lang, t};
 
 use crate::html::render::Renderer;
-use crate::html::{Block, Page, Tone};
+use crate::html::{Block, Cell, Icon, Page, Section, Tone};
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct Frame {
+    pub place: Place,
     pub federation: String,
     /// Who the user is.
     pub person: String,
     pub tabs: Vec<Tab>,
+    /// The pages above this one.
+    pub trail: Vec<Cell>,
+    /// The address of the search, if there is one.
+    pub search: Option<&'static str>,
     /// The path of the page with its query. Switching the language leads back to it.
     pub path: String,
     /// Shown above the heading: lost connections, and the result of the last action.
@@ -24,9 +29,31 @@ pub struct Frame {
     pub today: String,
 }
 
+/// Where a page is served.
+#[derive(Clone, Copy, Debug, Default)]
+pub enum Place {
+    /// On the user's own machine.
+    #[default]
+    Local,
+    /// By a portal, which has only the paths that the function accepts.
+    Portal(fn(&str) -> bool),
+}
+
+impl Place {
+    pub(super) fn serves(self, href: &str) -> bool {
+        match self {
+            Self::Portal(has) if href.starts_with('/') => {
+                has(href.split(['?', '#']).next().unwrap_or(href))
+            }
+            _ => true,
+        }
+    }
+}
+
 /// An entry of the navigation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tab {
+    pub icon: Icon,
     pub text: String,
     pub href: &'static str,
     /// The number of items that wait for somebody.
@@ -39,6 +66,7 @@ pub struct Tab {
 #[must_use]
 pub fn render(frame: &Frame, page: &Page) -> String {
     let content = Renderer::new(frame, &page.sections);
+    let is_portal = matches!(frame.place, Place::Portal(_));
 
     let markup = html! {
         (DOCTYPE)
@@ -52,17 +80,19 @@ pub fn render(frame: &Frame, page: &Page) -> String {
                 link rel="stylesheet" href="/style.css";
                 script src="/page.js" defer {}
             }
-            body {
+            // The script shows times in the browser's zone, in these forms.
+            body data-portal[is_portal] data-time=(t!("page-time", year = "YYYY", month = "MM", day = "DD", time = "TIME"))
+                data-time-today=(t!("page-time-today", time = "TIME")) {
                 a.skip href="#main" { (t!("page-skip")) }
-                (head(frame))
+                (header(frame))
                 main #main tabindex="-1" data-still[page.still] data-polls[page.polls] {
                     // The script shows this, because nothing can be rendered once the server has
                     // stopped.
-                    div #frame-ended hidden { (content.blocks(&[Block::alert(Tone::Bad, t!("page-session-ended"))], "")) }
+                    div #frame-ended hidden { (content.blocks(&[ended(frame)], "")) }
                     div #frame-messages data-live { (content.blocks(&frame.messages, "")) }
-                    h1 #frame-title data-live { (page.title) }
+                    (head(frame, page, &content))
                     div #frame-lead data-live { (content.blocks(&page.lead, &page.title)) }
-                    @for one in &page.sections { (content.section(one)) }
+                    (sections(page, &content))
                 }
                 (foot(frame, &content))
             }
@@ -71,19 +101,90 @@ pub fn render(frame: &Frame, page: &Page) -> String {
     markup.into_string()
 }
 
-fn head(frame: &Frame) -> Markup {
+fn ended(frame: &Frame) -> Block {
+    match frame.place {
+        Place::Local => Block::alert(Tone::Bad, t!("page-session-ended")),
+        Place::Portal(_) => Block::Alert {
+            tone: Tone::Bad,
+            title: t!("page-portal-ended"),
+            lines: vec![Cell::link(t!("page-load-again"), frame.path.as_str())],
+        },
+    }
+}
+
+fn head(frame: &Frame, Page { title, head, .. }: &Page, content: &Renderer<'_>) -> Markup {
+    html! {
+        div #frame-head data-live {
+            @if !frame.trail.is_empty() {
+                nav.trail aria-label=(t!("page-trail")) { ol { @for step in &frame.trail { li { (content.cell(step)) } } } }
+            }
+            div.heading {
+                div {
+                    h1 #frame-title { (title) }
+                    @if let Some(state) = &head.state { p.state { (content.cell(state)) } }
+                    @if !head.text.is_empty() { p.about { (content.text(&head.text)) } }
+                }
+                @if head.action.is_some() || !head.more.is_empty() {
+                    div.actions {
+                        @if let Some(action) = &head.action { (content.button(action, true)) }
+                        @for other in &head.more { (content.button(other, false)) }
+                    }
+                }
+            }
+            @if !head.figures.is_empty() {
+                dl.figures { @for (name, value) in &head.figures { div { dt { (name) } dd { (content.cell(value)) } } } }
+            }
+        }
+    }
+}
+
+/// Renders the sections, by tab. Without the script, all of them are shown and the tabs lead to them.
+fn sections(Page { head, sections, .. }: &Page, content: &Renderer<'_>) -> Markup {
+    let within = |ids: &[&str]| {
+        let found = ids.iter().filter_map(|id| sections.iter().find(|one| one.id == *id));
+        found.collect::<Vec<_>>()
+    };
+    let tabs = head.tabs.iter().map(|(name, ids)| (name, within(ids)));
+    let tabs: Vec<_> = tabs.filter(|(_, all)| !all.is_empty()).collect();
+    let is_refused = |section: &&Section| section.blocks.iter().any(Block::is_refused);
+    let shown = tabs.iter().position(|(_, all)| all.iter().any(is_refused)).unwrap_or(0);
+
+    let above =
+        sections.iter().filter(|one| head.tabs.iter().all(|(_, ids)| !ids.contains(&one.id)));
+    html! {
+        @for one in above { (content.section(one, None)) }
+        @if !tabs.is_empty() {
+            nav #frame-tabs .tabs data-live aria-label=(t!("page-parts")) {
+                ul {
+                    @for (at, (name, all)) in tabs.iter().enumerate() {
+                        li { a href={ "#" (all[0].id) } aria-current=[(at == shown).then_some("true")] { (name) } }
+                    }
+                }
+            }
+        }
+        @for (at, (_, all)) in tabs.iter().enumerate() {
+            @for one in all { (content.section(one, Some((all[0].id, at == shown)))) }
+        }
+    }
+}
+
+fn header(frame: &Frame) -> Markup {
+    let is_signed_in = matches!(frame.place, Place::Portal(_)) && !frame.tabs.is_empty();
     html! {
         header {
             div.bar {
-                p.name { strong { "Verbund" } " " (frame.federation) }
-                p.person #frame-person data-live { (frame.person) }
-                (languages(&frame.path))
+                a.name href="/" { img src="/icon.svg" alt="" width="32" height="32"; strong { "Verbund" } " " span { (frame.federation) } }
+                @if !frame.person.is_empty() { p.person #frame-person data-live { (Icon::Person) span { (frame.person) } } }
+                @if !frame.tabs.is_empty() { (languages(&frame.path)) }
+                @if is_signed_in {
+                    form.sign-out method="post" action="/sign-out" { button type="submit" { (t!("page-sign-out")) } }
+                }
             }
             @if !frame.tabs.is_empty() {
                 // On narrow screens, the script closes the menu.
                 details.menu open {
                     summary { (t!("page-menu")) }
-                    div { (navigation(&frame.tabs)) (search()) }
+                    div { (navigation(&frame.tabs)) @if let Some(to) = frame.search { (search(to)) } }
                 }
             }
         }
@@ -97,7 +198,7 @@ fn navigation(tabs: &[Tab]) -> Markup {
                 @for tab in tabs {
                     li {
                         a href=(tab.href) aria-current=[tab.here.then_some("page")] {
-                            (tab.text)
+                            (tab.icon) (tab.text)
                             @if tab.count > 0 { " " span.count { (tab.count) span.unseen { " " (t!("page-waits")) } } }
                         }
                     }
@@ -107,11 +208,13 @@ fn navigation(tabs: &[Tab]) -> Markup {
     }
 }
 
-fn search() -> Markup {
+fn search(action: &str) -> Markup {
+    let label =
+        if action == "/search" { t!("page-search-all") } else { t!("page-search-catalogue") };
     html! {
-        form.search role="search" action="/search" {
-            input #frame-search type="search" name="q" aria-label=(t!("page-search-all")) placeholder=(t!("page-search-all"));
-            button type="submit" { (t!("page-find")) }
+        form.search role="search" action=(action) {
+            input #frame-search type="search" name="q" aria-label=(label) placeholder=(label);
+            button type="submit" { (Icon::Search) span.unseen { (t!("page-find")) } }
         }
     }
 }
@@ -135,6 +238,7 @@ fn foot(frame: &Frame, content: &Renderer<'_>) -> Markup {
     html! {
         footer {
             p #frame-source data-live .stale[frame.is_old] { (content.text(&frame.source)) }
+            p #frame-zone hidden { (t!("page-zone")) " " span {} }
             p { a href="/accessibility" { (t!("page-accessibility")) } }
         }
     }

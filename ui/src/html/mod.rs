@@ -6,23 +6,32 @@
 //! **Never in this module**: an async runtime, a clock, files, the network, or knowledge of where a
 //! value comes from.
 
+mod drawing;
+mod form;
 mod frame;
+mod icon;
 mod map;
 mod page;
 mod render;
 mod times;
 
-pub use frame::{Frame, Tab, render};
+pub use frame::{Frame, Place, Tab, render};
+pub use icon::Icon;
 pub use map::{SiteOnMap, SitesOnMap};
-pub use page::{Bar, Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+pub use page::{
+    Axis, AxisStep, Bar, Block, Card, Cell, Column, Field, Form, FormKind, Head, Page, Post,
+    Section, Table, Tone,
+};
 
-/// The stylesheet. It follows the design tokens of KERN, the design system of the German
-/// administration.
-pub const STYLE: &str = include_str!("../../assets/style.css");
-/// The script that updates a page when its data changes. Everything also works without it.
-pub const SCRIPT: &str = include_str!("../../assets/page.js");
-/// The icon of the browser's tab.
-pub const ICON: &str = include_str!("../../assets/icon.svg");
+/// The files that pages need: address, media type and content. The stylesheet follows KERN, the
+/// design system of the German administration. Everything also works without the script.
+pub const ASSETS: [(&str, &str, &[u8]); 5] = [
+    ("/style.css", "text/css", include_bytes!("../../assets/style.css")),
+    ("/page.js", "text/javascript", include_bytes!("../../assets/page.js")),
+    ("/icon.svg", "image/svg+xml", include_bytes!("../../assets/icon.svg")),
+    ("/regular.ttf", "font/ttf", ttf_noto_sans::REGULAR),
+    ("/bold.ttf", "font/ttf", ttf_noto_sans::BOLD),
+];
 
 #[cfg(test)]
 mod tests;

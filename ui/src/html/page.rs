@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::html::SitesOnMap;
+use crate::html::{Icon, SitesOnMap};
 
 /// How good or bad something is, shown by colour and sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +19,7 @@ pub enum Tone {
 pub struct Page {
     /// The heading, also shown in the browser's tab.
     pub title: String,
+    pub head: Head,
     /// Shown above the sections.
     pub lead: Vec<Block>,
     pub sections: Vec<Section>,
@@ -28,6 +29,21 @@ pub struct Page {
     /// Whether the script asks for the page at an interval, because its content is not in the
     /// state.
     pub polls: bool,
+}
+
+/// What a reader sees first of an object: its state, its most important figures, and what to do.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Head {
+    pub state: Option<Cell>,
+    /// One sentence below the heading.
+    pub text: String,
+    pub figures: Vec<(String, Cell)>,
+    /// The main button.
+    pub action: Option<Cell>,
+    /// Further buttons.
+    pub more: Vec<Cell>,
+    /// The name of each tab, with the ids of its sections. All other sections stand above the tabs.
+    pub tabs: Vec<(String, &'static [&'static str])>,
 }
 
 /// A part of a page. The script updates it when its content changes.
@@ -62,6 +78,67 @@ pub enum Block {
     Form(Form),
     /// Content that is collapsed at first: the text to open it, and the content.
     Details(String, Vec<Block>),
+    /// Links to the lists of one area. The current one has no address.
+    Tabs(Vec<Cell>),
+    Cards(Vec<Card>),
+    /// Names with values that people copy, such as passwords. They are shown exactly as they are.
+    Copyable(Vec<(String, String)>),
+    /// What was said or done, in the given order.
+    Thread(Vec<Post>),
+    Chart(Vec<Column>),
+    Axis(Axis),
+}
+
+/// One of several things to choose from.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Card {
+    pub icon: Option<Icon>,
+    /// If it has a link, the whole card leads there.
+    pub title: Cell,
+    /// A line below the title.
+    pub by: String,
+    pub text: String,
+    pub tags: Vec<Cell>,
+    /// A figure, and what it is.
+    pub price: Option<(String, String)>,
+    pub facts: Vec<(String, String)>,
+    pub action: Option<Cell>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Post {
+    pub author: String,
+    pub time: String,
+    pub text: String,
+    /// Whether it is from the reader's side.
+    pub is_own: bool,
+}
+
+/// A bar of a chart.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Column {
+    pub label: Cell,
+    /// The value in words.
+    pub text: String,
+    pub value: u64,
+}
+
+/// Steps on one time axis.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Axis {
+    /// The texts of evenly spaced marks, from the beginning to the end.
+    pub marks: Vec<String>,
+    pub steps: Vec<AxisStep>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AxisStep {
+    pub text: String,
+    /// When it happened, in words.
+    pub time: String,
+    /// The time before the previous step, and from there to this one.
+    pub bar: Bar,
+    pub tone: Tone,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -108,6 +185,15 @@ impl Block {
     /// Returns a message without details.
     pub fn alert(tone: Tone, title: impl Into<String>) -> Self {
         Self::Alert { tone, title: title.into(), lines: Vec::new() }
+    }
+
+    /// Returns true if it is, or contains, a form that was refused.
+    pub(super) fn is_refused(&self) -> bool {
+        match self {
+            Self::Form(form) => matches!(form.fields.first(), Some(Field::Refusal { .. })),
+            Self::Details(_, inner) => inner.iter().any(Self::is_refused),
+            _ => false,
+        }
     }
 }
 
@@ -173,7 +259,14 @@ pub enum Field {
         value: String,
         required: bool,
     },
-    /// Several lines of text.
+    /// A few sentences.
+    Message {
+        name: &'static str,
+        label: String,
+        hint: String,
+        value: String,
+    },
+    /// A document.
     Lines {
         name: &'static str,
         label: String,
@@ -215,4 +308,47 @@ pub enum Field {
         label: String,
         required: bool,
     },
+    /// A heading above the following fields.
+    Group(String),
+    /// Why the form was refused. It stands first.
+    Refusal {
+        title: String,
+        lines: Vec<String>,
+    },
+    /// What is wrong with the next field.
+    Fault(String),
+}
+
+impl Field {
+    /// Returns the name under which a user's input is submitted.
+    pub const fn name(&self) -> Option<&'static str> {
+        match self {
+            Self::Line { name, .. }
+            | Self::Message { name, .. }
+            | Self::Lines { name, .. }
+            | Self::Choice { name, .. }
+            | Self::Several { name, .. }
+            | Self::Secret { name, .. }
+            | Self::Tick { name, .. }
+            | Self::File { name, .. } => Some(*name),
+            Self::Hidden(..) | Self::Group(_) | Self::Refusal { .. } | Self::Fault(_) => None,
+        }
+    }
+}
+
+impl Page {
+    /// Returns all forms that change something.
+    pub fn forms(&mut self) -> Vec<&mut Form> {
+        fn within(blocks: &mut [Block]) -> Vec<&mut Form> {
+            let forms = blocks.iter_mut().flat_map(|block| match block {
+                Block::Form(form) if form.kind != FormKind::Search => vec![form],
+                Block::Details(_, inner) => within(inner),
+                _ => Vec::new(),
+            });
+            forms.collect()
+        }
+
+        let sections = self.sections.iter_mut().map(|section| &mut section.blocks);
+        [&mut self.lead].into_iter().chain(sections).flat_map(|blocks| within(blocks)).collect()
+    }
 }

@@ -1,17 +1,15 @@
 //! Renders the sections and blocks of a page.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
-
 use maud::{Markup, html};
 use verbund_texts::t;
 
+use crate::html::form::{Ids, form};
 use crate::html::{
-    Bar, Block, Cell, Field, Form, FormKind, Frame, Section, Table, Tone, map, times,
+    Block, Card, Cell, Frame, Icon, Post, Section, Table, Tone, drawing, map, times,
 };
 
 impl Tone {
-    const fn class(self) -> &'static str {
+    pub(super) const fn class(self) -> &'static str {
         match self {
             Self::Good => "good",
             Self::Warning => "warning",
@@ -27,13 +25,13 @@ impl Tone {
     }
 
     /// Returns a sign, so that the meaning does not depend on the colour.
-    const fn sign(self) -> &'static str {
+    const fn sign(self) -> Icon {
         match self {
-            Self::Good => "✓",
-            Self::Warning => "!",
-            Self::Bad => "✗",
-            Self::Info => "i",
-            Self::Unknown => "?",
+            Self::Good => Icon::Good,
+            Self::Warning => Icon::Warning,
+            Self::Bad => Icon::Bad,
+            Self::Info => Icon::Info,
+            Self::Unknown => Icon::Unknown,
         }
     }
 }
@@ -49,14 +47,27 @@ impl<'a> Renderer<'a> {
         Self { frame, ids: Ids::beside(sections) }
     }
 
-    pub fn section(&self, section: &Section) -> Markup {
+    /// `tab` has the id of the section's tab, and whether that is shown at first.
+    pub fn section(&self, section: &Section, tab: Option<(&str, bool)>) -> Markup {
         let heading = format!("{}-title", section.id);
+        let is_bare = section.blocks.iter().any(|block| matches!(block, Block::Cards(_)));
         html! {
-            section id=(section.id) aria-labelledby=(heading) data-live {
+            section.bare[is_bare] id=(section.id) aria-labelledby=(heading) data-live data-tab=[tab.map(|tab| tab.0)]
+                data-shown[tab.is_some_and(|tab| tab.1)] {
                 h2 id=(heading) { (self.text(&section.title)) }
                 (self.blocks(&section.blocks, &section.title))
             }
         }
+    }
+
+    /// Returns the address of a link, unless this page is not served here.
+    pub fn href<'c>(&self, cell: &'c Cell) -> Option<&'c str> {
+        cell.href.as_deref().filter(|href| self.frame.place.serves(href))
+    }
+
+    /// Renders a link as a button, or nothing if it would lead nowhere.
+    pub fn button(&self, cell: &Cell, is_main: bool) -> Markup {
+        html! { @if let Some(href) = self.href(cell) { a.button.main[is_main] href=(href) { (cell.text) } } }
     }
 
     /// Renders the blocks below a heading.
@@ -80,14 +91,48 @@ impl<'a> Renderer<'a> {
             Block::Table(table) => self.table(table, heading),
             Block::Code(text) => html! { pre tabindex="0" { code { (text) } } },
             Block::Links(links) => {
+                let links =
+                    links.iter().filter(|link| link.href.is_none() || self.href(link).is_some());
                 html! { ul.links { @for link in links { li { (self.cell(link)) } } } }
             }
             Block::Map(sites) => map::draw(sites, self.frame.is_old),
-            Block::Form(form) => self::form(form, &self.ids),
+            Block::Form(one) => form(one, &self.ids),
             Block::Details(words, inner) => {
-                html! { details { summary { (words) } (self.blocks(inner, words)) } }
+                html! { details open[block.is_refused()] { summary { (words) } (self.blocks(inner, words)) } }
+            }
+            Block::Tabs(tabs) => html! {
+                nav.tabs aria-label=(t!("page-parts")) {
+                    ul { @for tab in tabs { li { a href=[&tab.href] aria-current=[tab.href.is_none().then_some("page")] { (tab.text) } } } }
+                }
+            },
+            Block::Cards(cards) => html! { ul.cards { @for card in cards { (self.card(card)) } } },
+            Block::Copyable(values) => copyable(values),
+            Block::Thread(posts) => {
+                html! { ol.thread { @for post in posts { (self.post(post)) } } }
+            }
+            Block::Chart(columns) => self.chart(columns),
+            Block::Axis(axis) => self.axis(axis),
+        }
+    }
+
+    fn card(&self, card: &Card) -> Markup {
+        html! {
+            li.card {
+                div.top {
+                    @if let Some(icon) = card.icon { span.symbol { (icon) } }
+                    div { h3 { (self.cell(&card.title)) } @if !card.by.is_empty() { p.by { (card.by) } } }
+                }
+                @if !card.text.is_empty() { p { (self.text(&card.text)) } }
+                @if !card.tags.is_empty() { ul.tags { @for tag in &card.tags { li.plain[tag.tone.is_none()] { (self.cell(tag)) } } } }
+                @if let Some((figure, words)) = &card.price { p.price { strong { (figure) } " " (words) } }
+                @if !card.facts.is_empty() { dl { @for (name, value) in &card.facts { div { dt { (name) } dd { (value) } } } } }
+                @if let Some(action) = &card.action { (self.button(action, true)) }
             }
         }
+    }
+
+    fn post(&self, post: &Post) -> Markup {
+        html! { li.own[post.is_own] { p.by { strong { (post.author) } " " (self.text(&post.time)) } p { (post.text) } } }
     }
 
     fn alert(&self, tone: Tone, title: &str, lines: &[Cell]) -> Markup {
@@ -95,23 +140,23 @@ impl<'a> Renderer<'a> {
         let role = if tone == Tone::Bad { "alert" } else { "status" };
         html! {
             div.alert.(tone.class()) role=(role) {
-                p.title { span.sign aria-hidden="true" { (tone.sign()) } " " (self.text(title)) }
+                p.title { (tone.sign()) span { (self.text(title)) } }
                 @if !lines.is_empty() { ul { @for line in lines { li { (self.cell(line)) } } } }
             }
         }
     }
 
-    fn cell(&self, cell: &Cell) -> Markup {
+    pub fn cell(&self, cell: &Cell) -> Markup {
         let text = self.text(&cell.text);
         let text = match cell.tone.map(|tone| tone.aged(self.frame.is_old)) {
             Some(tone) => {
-                html! { span.mark.(tone.class()) { span.sign aria-hidden="true" { (tone.sign()) } "\u{a0}" (text) } }
+                html! { span.mark.(tone.class()) { (tone.sign()) span { (text) } } }
             }
             None => text,
         };
         html! {
-            @if let Some(shares) = cell.bar { (bar(shares)) }
-            @match &cell.href {
+            @if let Some(shares) = cell.bar { (drawing::bar(shares)) }
+            @match self.href(cell) {
                 Some(href) => a href=(href) { (text) },
                 None => (text),
             }
@@ -149,129 +194,21 @@ impl<'a> Renderer<'a> {
     }
 }
 
-fn bar(Bar { first, second }: Bar) -> Markup {
+/// The script shows the buttons, because they do nothing without it.
+fn copyable(values: &[(String, String)]) -> Markup {
     html! {
-        svg.shares viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true" {
-            rect.first width=(first) height="1" {}
-            rect.second x=(first) width=(second) height="1" {}
-        }
-    }
-}
-
-fn form(form: &Form, ids: &Ids) -> Markup {
-    let is_search = form.kind == FormKind::Search;
-    let method = if is_search { "get" } else { "post" };
-    let has_file = form.fields.iter().any(|field| matches!(field, Field::File { .. }));
-    html! {
-        form method=(method) action=(form.action) enctype=[has_file.then_some("multipart/form-data")] .asks[is_search] {
-            @for one in &form.fields { (field(one, form.kind, ids)) }
-            button.main.grave[form.kind == FormKind::Destructive] type="submit" { (form.button) }
-        }
-    }
-}
-
-/// The HTML ids that a page already uses. Two forms may have a field of the same name.
-struct Ids(RefCell<BTreeMap<String, usize>>);
-
-impl Ids {
-    /// Starts with the ids of the sections, as a field may have the name of one.
-    fn beside(sections: &[Section]) -> Self {
-        Self(RefCell::new(sections.iter().map(|section| (section.id.to_owned(), 1)).collect()))
-    }
-
-    /// Returns a free id for a field: its name, with a number from the second field on.
-    fn of(&self, name: &str) -> String {
-        let mut all = self.0.borrow_mut();
-        let count = all.entry(name.to_owned()).or_default();
-        *count += 1;
-        if *count == 1 { name.to_owned() } else { format!("{name}-{count}") }
-    }
-}
-
-/// Renders a field. Search forms require none of their fields, so that users can search by any of
-/// them, or clear the search.
-fn field(field: &Field, kind: FormKind, ids: &Ids) -> Markup {
-    match field {
-        Field::Hidden(name, value) => html! { input type="hidden" name=(name) value=(value); },
-        Field::Line { name, label, hint, value, required } => {
-            let id = ids.of(name);
-            html! {
-                div.field {
-                    (labelled(&id, label, hint, *required))
-                    input id=(id) type="text" name=(name) value=(value) required[*required && kind != FormKind::Search] autocomplete="off" spellcheck="false"
-                        aria-describedby=[described(&id, hint)];
-                }
-            }
-        }
-        Field::Lines { name, label, hint, value } => {
-            let id = ids.of(name);
-            html! {
-                div.field {
-                    (labelled(&id, label, hint, true))
-                    textarea id=(id) name=(name) rows="16" spellcheck="false" aria-describedby=[described(&id, hint)] { (value) }
-                }
-            }
-        }
-        Field::Choice { name, label, options, value } => {
-            let id = ids.of(name);
-            html! {
-                div.field {
-                    (labelled(&id, label, "", true))
-                    select id=(id) name=(name) {
-                        @for (option, text) in options { option value=(option) selected[option == value] { (text) } }
+        dl.copyable {
+            @for (name, value) in values {
+                div {
+                    dt { (name) }
+                    dd {
+                        code { (value) }
+                        button.copy type="button" data-done=(t!("page-copied")) {
+                            (Icon::Copy) span aria-live="polite" { (t!("page-copy")) } span.unseen { " " (name) }
+                        }
                     }
                 }
             }
         }
-        Field::Several { name, label, options, chosen } => html! {
-            fieldset.field {
-                legend { (label) " " span.optional { (t!("page-optional")) } }
-                @for (value, text) in options {
-                    @let id = ids.of(name);
-                    div.tick {
-                        input id=(id) type="checkbox" name=(name) value=(value) checked[chosen.contains(value)];
-                        label for=(id) { (text) }
-                    }
-                }
-            }
-        },
-        Field::Secret { name, label, hint } => {
-            let id = ids.of(name);
-            html! {
-                div.field {
-                    (labelled(&id, label, hint, true))
-                    input id=(id) type="password" name=(name) required autocomplete="new-password" aria-describedby=[described(&id, hint)];
-                }
-            }
-        }
-        Field::Tick { name, label } => {
-            let id = ids.of(name);
-            html! {
-                div.field.tick {
-                    input id=(id) type="checkbox" name=(name) value="yes";
-                    label for=(id) { (label) }
-                }
-            }
-        }
-        Field::File { name, label, required } => {
-            let id = ids.of(name);
-            html! {
-                div.field {
-                    (labelled(&id, label, "", *required))
-                    input id=(id) type="file" name=(name) required[*required && kind != FormKind::Search];
-                }
-            }
-        }
     }
-}
-
-fn labelled(id: &str, label: &str, hint: &str, required: bool) -> Markup {
-    html! {
-        label for=(id) { (label) @if !required { " " span.optional { (t!("page-optional")) } } }
-        @if !hint.is_empty() { p.hint id={ (id) "-hint" } { (hint) } }
-    }
-}
-
-fn described(id: &str, hint: &str) -> Option<String> {
-    (!hint.is_empty()).then(|| format!("{id}-hint"))
 }

@@ -27,7 +27,25 @@ fn all_texts_are_escaped() {
         Field::Several { name: "v", label: evil.into(), options, chosen: [evil.to_owned()].into() };
     let secret = Field::Secret { name: "p", label: evil.into(), hint: evil.into() };
     let tick = Field::Tick { name: "t", label: evil.into() };
-    let fields = vec![Field::Hidden("h", evil.into()), line, lines, choice, several, secret, tick];
+    let refusal = Field::Refusal { title: evil.into(), lines: vec![evil.into()] };
+    let message =
+        Field::Message { name: "t", label: evil.into(), hint: evil.into(), value: evil.into() };
+    let mut fields = vec![refusal, Field::Group(evil.into()), Field::Fault(evil.into()), message];
+    fields.extend([Field::Hidden("h", evil.into()), line, lines, choice, several, secret, tick]);
+
+    let pair = || (evil.to_owned(), evil.to_owned());
+    let card = Card {
+        icon: Some(Icon::Database),
+        title: cell(),
+        by: evil.into(),
+        text: evil.into(),
+        tags: vec![cell()],
+        price: Some(pair()),
+        facts: vec![pair()],
+        action: Some(cell()),
+    };
+    let step =
+        AxisStep { text: evil.into(), time: evil.into(), bar: Bar::of(1, 1, 2), tone: Tone::Bad };
 
     let site =
         SiteOnMap { name: evil.into(), land: "DE-SH".into(), tone: Tone::Good, href: evil.into() };
@@ -46,6 +64,17 @@ fn all_texts_are_escaped() {
         Block::Map(SitesOnMap { sites: vec![site] }),
         Block::Form(Form { action: evil.into(), fields, button: evil.into(), ..Form::default() }),
         Block::Details(evil.into(), vec![Block::Text(evil.into())]),
+        Block::Tabs(vec![cell()]),
+        Block::Cards(vec![card]),
+        Block::Copyable(vec![pair()]),
+        Block::Thread(vec![Post {
+            author: evil.into(),
+            time: evil.into(),
+            text: evil.into(),
+            is_own: true,
+        }]),
+        Block::Chart(vec![Column { label: cell(), text: evil.into(), value: 1 }]),
+        Block::Axis(Axis { marks: vec![evil.into()], steps: vec![step] }),
     ];
 
     let frame = Frame {
@@ -56,17 +85,30 @@ fn all_texts_are_escaped() {
     };
     let frame =
         Frame { source: evil.into(), messages: vec![Block::alert(Tone::Bad, evil)], ..frame };
-    let html = render(&frame, &page(blocks));
+    let head = Head {
+        state: Some(cell()),
+        text: evil.into(),
+        figures: vec![(evil.into(), cell())],
+        action: Some(cell()),
+        more: vec![cell()],
+        tabs: vec![(evil.into(), &["one"])],
+    };
+    let html = render(&Frame { trail: vec![cell()], ..frame }, &Page { head, ..page(blocks) });
 
     let count = |wanted: &str| html.matches(wanted).count();
     assert_eq!(count("<script"), 1, "only the script of the page itself is allowed");
-    assert_eq!((count("<img"), count("=x onerror")), (0, count("&lt;img src=x onerror")));
+    assert_eq!(
+        (count("<img"), count("=x onerror")),
+        (1, count("&lt;img src=x onerror")),
+        "only the mark is an image"
+    );
     assert!(count("&lt;script&gt;") > 20, "control: all texts were rendered");
 }
 
 #[test]
 fn frame_marks_language_and_current_tab() {
-    let tab = |href, count, here| Tab { text: "Bereich".to_owned(), href, count, here };
+    let tab =
+        |href, count, here| Tab { icon: Icon::Home, text: "Bereich".to_owned(), href, count, here };
     let tabs = vec![tab("/", 0, false), tab("/workloads", 3, true)];
     let frame = Frame { tabs, path: "/workloads/kfz?q=1".into(), ..Frame::default() };
     let german = within(Lang::De, || render(&frame, &page(Vec::new())));
@@ -174,4 +216,24 @@ fn map_has_a_tile_for_every_land() {
             render(&Frame::default(), &page(vec![Block::Map(SitesOnMap { sites: vec![site] })]));
         assert_eq!(html.matches("land bad").count(), 1, "{land}");
     }
+}
+
+#[test]
+fn portal_has_no_links_to_pages_that_it_does_not_serve() {
+    let links =
+        || vec![Cell::link("Bestellung", "/orders/a#costs"), Cell::link("Standort", "/sites/nord")];
+    let facts = Block::Facts(links().into_iter().map(|link| (String::new(), link)).collect());
+    let html = |place| {
+        render(
+            &Frame { place, ..Frame::default() },
+            &page(vec![facts.clone(), Block::Links(links())]),
+        )
+    };
+
+    let portal = html(Place::Portal(|path| path == "/orders/a"));
+    assert_eq!(
+        (portal.matches("/orders/a#costs").count(), portal.matches("/sites").count()),
+        (2, 0)
+    );
+    assert_eq!(html(Place::Local).matches("/sites").count(), 2);
 }

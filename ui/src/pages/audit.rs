@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use verbund_client::failure::Failure;
 use verbund_operations::audit::listing::{self, Author, Listing, RecordFilter, Recorded};
+use verbund_texts::listed;
 use verbund_texts::{local, t};
 
 use crate::WebUi;
@@ -15,11 +16,11 @@ use crate::server::input::Input;
 /// The names of the search fields.
 const WORDS: [&str; 5] = ["from", "to", "author", "member", "act"];
 
-async fn find(ui: &WebUi, input: &Input, newest: Option<Range<usize>>) -> Result<Listing, Failure> {
+fn filter(input: &Input, newest: Option<Range<usize>>) -> Result<RecordFilter, Failure> {
     let said = |name: &str| Some(input.get(name).to_owned()).filter(|text| !text.is_empty());
     let place =
         |name: &str| said(name).map(|text| text.parse().map_err(Failure::usage)).transpose();
-    let filter = RecordFilter {
+    Ok(RecordFilter {
         from: place("from")?,
         to: place("to")?,
         author: said("author"),
@@ -27,19 +28,35 @@ async fn find(ui: &WebUi, input: &Input, newest: Option<Range<usize>>) -> Result
         act: said("act"),
         machines: input.has("machines"),
         newest,
-    };
-    listing::read(&ui.client, &ui.record, &filter, verbund_texts::lang()).await
+    })
+}
+
+async fn find(ui: &WebUi, filter: &RecordFilter) -> Result<Listing, Failure> {
+    listing::read(&ui.client, &ui.record.cache, filter, verbund_texts::lang()).await
 }
 
 /// Returns all matching entries as a table for spreadsheets.
 pub async fn sheet(ui: &WebUi, input: &Input) -> Result<Done, Failure> {
-    let content = verbund_view::sheet::sheet(&find(ui, input, None).await?.items)?;
+    let content = verbund_view::sheet::sheet(&find(ui, &filter(input, None)?).await?.items)?;
     Ok(Done::File { name: "verbund-audit.csv".to_owned(), content })
 }
 
 pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     let from = search::skipped(input).unwrap_or(0);
-    let listing = find(ui, input, Some(from..from.saturating_add(search::ROWS))).await?;
+    let filter = filter(input, Some(from..from.saturating_add(search::ROWS)))?;
+    let unverified = ui.record.unverified(ui).await;
+
+    let (items, count, vouched) = if let Some(newest) = &unverified {
+        let items = newest.selected(&filter, verbund_texts::lang());
+        (items, 0, Block::alert(Tone::Warning, t!("page-not-verified")))
+    } else {
+        let Listing { items, count, head, signed_by, .. } = find(ui, &filter).await?;
+        (
+            items,
+            count,
+            Block::Text(t!("page-vouched", ends = head.index, sites = listed(&signed_by))),
+        )
+    };
 
     let row = |entry: &Recorded| {
         let outcome = entry.came_of_it().unwrap_or_else(|| "-".to_owned());
@@ -51,11 +68,10 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         vec![local(entry.at).into(), author.into(), entry.told.clone().into(), outcome]
     };
-    let count = listing.count;
     let table = Table {
         caption: t!("page-record"),
         head: vec![t!("column-time"), t!("column-author"), t!("column-what"), t!("column-outcome")],
-        rows: listing.items.iter().rev().map(row).collect(),
+        rows: items.iter().rev().map(row).collect(),
         empty: t!("audit-nothing"),
     };
 
@@ -81,8 +97,6 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         button: t!("page-find"),
     };
 
-    let sites = listing.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-    let vouched = t!("page-vouched", ends = listing.head.index, sites = sites);
     let mut blocks = vec![Block::Table(table)];
     blocks.extend(search::further("/record", input, from, count));
     if count > 0 {
@@ -93,11 +107,16 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         blocks.push(Block::Form(Form { action, fields, button, kind: FormKind::Change }));
     }
 
-    let lead = vec![Block::Text(vouched), Block::Text(t!("page-period-hint")), Block::Form(form)];
+    let title = if unverified.is_some() {
+        t!("page-newest-unverified")
+    } else {
+        t!("page-count", count = count)
+    };
+    let lead = vec![vouched, Block::Text(t!("page-period-hint")), Block::Form(form)];
     Ok(Page {
         title: t!("page-record"),
         lead,
-        sections: vec![section("list", t!("page-count", count = count), blocks)],
+        sections: vec![section("list", title, blocks)],
         ..Page::default()
     })
 }

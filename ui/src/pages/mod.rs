@@ -14,10 +14,10 @@ use verbund_texts::{Lang, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Page};
-use crate::parts::error_page;
 use crate::server::input::Input;
 
 /// The response to a submitted form. A handler that always redirects returns only the path.
+#[expect(clippy::large_enum_variant, reason = "a request has one, and stores none")]
 pub enum Done {
     /// The path of a page that shows the new state.
     Redirect(String),
@@ -48,22 +48,17 @@ pub fn choose_language(ui: &WebUi, form: &Input) -> String {
 
 /// Returns `path` if it is on this page, otherwise `/`. So a forged form cannot redirect the user
 /// to another server.
-fn local_path(path: &str) -> String {
-    let is_own =
-        path.starts_with('/') && !path.starts_with("//") && !path.contains(['\\', '\r', '\n']);
+#[must_use]
+pub fn local_path(path: &str) -> String {
+    let is_own = path.starts_with('/')
+        && !path.starts_with("//")
+        && !path.contains(|c: char| c == '\\' || c.is_control());
     if is_own { path.to_owned() } else { "/".to_owned() }
 }
 
 /// Returns the error for a form whose subject does not exist.
 pub fn gone() -> Failure {
-    Failure::new(t!("page-gone")).remedy(t!("page-gone-remedy"))
-}
-
-/// Returns the error page for a submitted form, with a link back to the form.
-pub fn refused(failure: &Failure, from: Option<String>) -> Page {
-    let mut page = error_page(failure);
-    page.lead.extend(from.map(|from| Block::Links(vec![Cell::link(t!("page-back"), from)])));
-    page
+    Failure::usage(t!("page-gone")).remedy(t!("page-gone-remedy"))
 }
 
 /// Returns the page for an unknown path.
@@ -95,6 +90,7 @@ pub fn accessibility() -> Page {
         t!("page-accessibility-text"),
         t!("page-accessibility-known"),
         t!("page-accessibility-report"),
+        t!("page-credits"),
     ];
     Page {
         title: t!("page-accessibility"),

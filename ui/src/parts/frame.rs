@@ -4,92 +4,134 @@ use futures::FutureExt as _;
 use verbund_api::Status;
 use verbund_api::silence::Silence;
 use verbund_client::now;
-use verbund_model::resource::Cluster;
+use verbund_model::resource::{Cluster, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::workloads::silence;
 use verbund_texts::{listed, local, t, word};
 
-use crate::WebUi;
-use crate::html::{Block, Cell, Frame, Tab, Tone};
-use crate::parts::me::Me;
+use crate::html::{Block, Cell, Frame, Icon, Place, Tab, Tone};
+use crate::parts::shop::Shop;
 use crate::parts::waiting::ToDo;
-use crate::parts::{coordinators, heading, path, sites};
+use crate::parts::{coordinators, heading, path, sites, trail};
+use crate::{WebUi, hosted};
 
 /// The number of silent sites and agents that are named. Others are only counted.
 const SHOWN: usize = 3;
 
 /// Returns the frame of the page at `path`.
 pub fn frame(ui: &WebUi, path: &str) -> Frame {
-    let (last, is_old, area) = (ui.live.last_status(), ui.live.is_old(), area(path));
-    let tab = |text, href, count| Tab { text, href, count, here: href == area };
-    // Reading the live state never waits.
-    let waits = ToDo::read(ui).now_or_never().map_or(0, |to_do| to_do.mine.len());
-    let tabs = vec![
-        tab(t!("page-overview"), "/", 0),
-        tab(t!("page-workloads"), "/workloads", 0),
-        tab(t!("page-sites"), "/sites", 0),
-        tab(t!("page-services"), "/catalogue", 0),
-        tab(t!("page-waiting"), "/todo", waits),
-        tab(t!("page-administration"), "/administration", 0),
-    ];
+    let (shop, is_old) = (Shop::of(ui), ui.live.is_old());
+    let is_visitor = shop.me.is_visitor;
 
     let (mut messages, mut source, mut federation) =
         (Vec::new(), t!("page-no-source"), String::new());
-    if let Some(last) = last {
-        let (site, at) = (last.status.site.to_string(), local(last.at));
-        source = t!("page-source", site = site.as_str(), at = at.as_str());
+    if let Some(last) = ui.live.last_status() {
+        let (site, at) = (last.status.site.as_str(), local(last.at));
         federation = last.status.federation.name.to_string();
-        messages.extend(if is_old {
+
+        // A portal names no sites.
+        let (from, lost) = match is_visitor {
+            true => (
+                t!("page-portal-source", at = at.as_str()),
+                t!("page-portal-no-contact", since = at),
+            ),
+            false => (
+                t!("page-source", site = site, at = at.as_str()),
+                t!("page-no-contact", site = site, since = at),
+            ),
+        };
+        source = from;
+        if is_old {
             let lines = vec![t!("page-no-contact-next").into()];
-            Some(Block::Alert {
-                tone: Tone::Bad,
-                title: t!("page-no-contact", site = site, since = at),
-                lines,
-            })
-        } else {
-            silent(ui, &last.status)
-        });
+            messages.push(Block::Alert { tone: Tone::Bad, title: lost, lines });
+        } else if !shop.me.is_only_customer() || area(path, &shop) == "/overview" {
+            messages.extend(silent(ui, &last.status));
+        }
     }
     messages.extend(ui.results.at(path));
 
-    let today = local(now()).split(' ').next().unwrap_or_default().to_owned();
     Frame {
+        place: if is_visitor { Place::Portal(hosted::serves) } else { Place::Local },
         federation,
-        person: person(ui),
-        tabs,
+        person: person(&shop),
+        tabs: tabs(&shop, path),
+        trail: trail::of(&shop, path),
+        search: Some(if is_visitor { "/catalogue" } else { "/search" }),
         path: path.to_owned(),
         messages,
         source,
         is_old,
-        today,
+        today: local(now()).split(' ').next().unwrap_or_default().to_owned(),
     }
 }
 
+fn tabs(shop: &Shop<'_>, path: &str) -> Vec<Tab> {
+    let area = area(path, shop);
+    let tab = |icon, text, href| Tab { icon, text, href, count: 0, here: href == area };
+
+    if !shop.me.is_only_customer() {
+        // Reading the live state never waits.
+        let count = ToDo::read(shop.ui).now_or_never().map_or(0, |to_do| to_do.mine.len());
+        return vec![
+            tab(Icon::Overview, t!("page-overview"), "/"),
+            tab(Icon::Workloads, t!("page-workloads"), "/workloads"),
+            tab(Icon::Sites, t!("page-sites"), "/sites"),
+            tab(Icon::Catalogue, t!("page-services"), "/catalogue"),
+            Tab { count, ..tab(Icon::ToDo, t!("page-waiting"), "/todo") },
+            tab(Icon::Administration, t!("page-administration"), "/administration"),
+        ];
+    }
+
+    let mut all = vec![
+        tab(Icon::Home, t!("page-home"), "/"),
+        tab(Icon::Catalogue, t!("kind-catalogue"), "/catalogue"),
+    ];
+    if shop.me.has(UserRole::CloudServiceKunde) || shop.me.has(UserRole::CloudServiceAnbieter) {
+        all.extend([
+            tab(Icon::Orders, t!("kind-orders"), "/orders"),
+            tab(Icon::Costs, t!("page-costs"), "/statements"),
+        ]);
+    }
+    if !shop.me.is_visitor {
+        all.push(tab(Icon::Overview, t!("page-federation"), "/overview"));
+    } else if shop.has_workloads() {
+        all.push(tab(Icon::Workloads, t!("page-workloads"), "/workloads"));
+    }
+    all
+}
+
 /// Returns the navigation entry to which a page belongs.
-fn area(path: &str) -> &'static str {
+fn area(path: &str, shop: &Shop<'_>) -> &'static str {
+    let is_customer = shop.me.is_only_customer();
     match path.split(['/', '?']).nth(1).unwrap_or_default() {
+        "" => "/",
+        "orders" | "order-key" if is_customer => "/orders",
+        "statements" if is_customer => "/statements",
+        "catalogue" | "offer" | "orders" | "order-key" | "statements" => "/catalogue",
+        "search" | "accessibility" | "messages" => "",
+        _ if is_customer && !shop.me.is_visitor => "/overview",
+        "overview" => "/",
         "workloads" | "apply" | "new" => "/workloads",
         "sites" | "clusters" => "/sites",
-        "catalogue" | "orders" | "order-key" | "statements" => "/catalogue",
         "todo" | "changes" | "proposals" | "admissions" | "tasks" => "/todo",
         "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives"
         | "coordinators" | "record" | "resources" | "rules" => "/administration",
-        "" => "/",
         _ => "",
     }
 }
 
 /// Returns the user's name, or organisation and roles.
-fn person(ui: &WebUi) -> String {
-    let me = Me::of(ui);
+fn person(shop: &Shop<'_>) -> String {
+    let Shop { ui, me, .. } = shop;
+    if let Some(visitor) = &ui.visitor {
+        return format!("{}, {}", visitor.name, shop.called(&visitor.organisation));
+    }
+
     let role = |role| word(role).split('-').map(heading).collect::<Vec<_>>().join("-");
     let roles = listed(me.roles.iter().map(|one| role(&one.role)));
     let user = |organisation| {
-        if roles.is_empty() {
-            format!("{organisation}")
-        } else {
-            format!("{organisation}: {roles}")
-        }
+        let organisation = shop.called(organisation);
+        if roles.is_empty() { organisation } else { format!("{organisation}: {roles}") }
     };
     coordinators::own_name(ui)
         .or_else(|| me.organisation.as_ref().map(user))
@@ -102,7 +144,8 @@ fn silent(ui: &WebUi, status: &Status) -> Option<Block> {
         |what: String, silence: &Silence| Cell::from(format!("{what}: {}", silence::text(silence)));
     let sites = status.sites.iter().filter(|site| site.started).filter_map(|site| {
         let (silence, name) = (status.silence_of_site(&site.site)?, site.site.as_str());
-        Some(line(t!("page-site", site = name), &silence).to(path("/sites", name)))
+        // Its text says that it is about a site.
+        Some(line(name.to_owned(), &silence).to(path("/sites", name)))
     });
     let mut lines: Vec<Cell> = sites.collect();
     let tone = if lines.is_empty() { Tone::Warning } else { Tone::Bad };

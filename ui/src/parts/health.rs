@@ -13,6 +13,7 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Cell, Tone};
+use crate::parts::shop::Shop;
 use crate::parts::sites::silences;
 
 /// The states of workloads, the worst first.
@@ -66,11 +67,25 @@ pub struct Assessed {
     pub detail: Option<String>,
 }
 
-/// Returns all workloads, the worst first.
+/// Returns the workloads that the user sees, the worst first.
 pub async fn all(ui: &WebUi) -> Result<Vec<Assessed>, Failure> {
-    let placements = ui.live.typed::<Placement>(Kind::Placement);
+    let (shop, mut all) = (Shop::of(ui), ui.live.typed::<Workload>(Kind::Workload));
+    all.retain(|one| shop.shows_workload(one));
+    assess(ui, all, &ui.live.typed(Kind::Placement)).await
+}
+
+pub async fn one(ui: &WebUi, workload: &Arc<Workload>) -> Result<Assessed, Failure> {
+    let placement = Vec::from_iter(ui.live.one_typed(Kind::Placement, workload.name.as_str()));
+    assess(ui, vec![Arc::clone(workload)], &placement).await?.pop().ok_or_else(crate::pages::gone)
+}
+
+async fn assess(
+    ui: &WebUi,
+    all: Vec<Arc<Workload>>,
+    placements: &[Arc<Placement>],
+) -> Result<Vec<Assessed>, Failure> {
     let gaps =
-        standby_gaps(&ui.live, &placements, ui.live.typed(Kind::Cluster), silences(ui)).await?;
+        standby_gaps(&ui.live, placements, ui.live.typed(Kind::Cluster), silences(ui)).await?;
     let silences = silences(ui);
     let assess = |workload: Arc<Workload>| {
         let placement = ui.live.one_typed::<Placement>(Kind::Placement, workload.name.as_str());
@@ -81,7 +96,7 @@ pub async fn all(ui: &WebUi) -> Result<Vec<Assessed>, Failure> {
         };
         Assessed { workload, placement, health, detail }
     };
-    let mut all: Vec<Assessed> = ui.live.typed(Kind::Workload).into_iter().map(assess).collect();
+    let mut all: Vec<Assessed> = all.into_iter().map(assess).collect();
     all.sort_by_key(|one| one.health);
     Ok(all)
 }
@@ -97,7 +112,8 @@ pub fn counts(all: &[Assessed], address: &str) -> Vec<Cell> {
     Health::ALL.into_iter().filter_map(link).collect()
 }
 
-fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<String>) {
+/// Returns the state of a workload without regard to its standby, and the cause.
+pub fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<String>) {
     let Some(placement) = placement else { return (Health::Waits, Some(t!("copy-none"))) };
 
     let active = || placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);

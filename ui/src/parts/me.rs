@@ -15,26 +15,44 @@ use crate::WebUi;
 pub struct Me {
     pub organisation: Option<OrgName>,
     pub roles: Vec<Arc<RoleBinding>>,
+    /// Whether the user has signed in at a portal, and borrows the roles of its user.
+    pub is_visitor: bool,
 }
 
 impl Me {
     pub fn of(ui: &WebUi) -> Self {
+        let is_visitor = ui.visitor.is_some();
         let key = ui.live.one_typed::<RegisteredKey>(Kind::Key, &ui.key.to_string());
         let Some(KeyOwner::User { organisation, user }) = key.as_ref().map(|key| &key.owner) else {
-            return Self::default();
+            return Self { is_visitor, ..Self::default() };
         };
-        let mut roles = ui.live.typed::<RoleBinding>(Kind::RoleBinding);
+
+        let mut roles = ui
+            .live
+            .typed_below::<RoleBinding>(Kind::RoleBinding, &format!("{organisation}.{user}."));
         roles.retain(|one| one.organisation == *organisation && one.user == *user);
-        Self { organisation: Some(organisation.clone()), roles }
+        if let Some(visitor) = &ui.visitor {
+            let grant = visitor.grant.lock();
+            roles.retain(|one| grant.roles.contains(&one.role));
+        }
+        Self { organisation: Some(organisation.clone()), roles, is_visitor }
+    }
+
+    /// Returns true if the user comes for services, and not to run the federation.
+    pub fn is_only_customer(&self) -> bool {
+        let is_customer = |one: &Arc<RoleBinding>| one.role == UserRole::CloudServiceKunde;
+        self.is_visitor || (!self.roles.is_empty() && self.roles.iter().all(is_customer))
     }
 
     pub fn has(&self, role: UserRole) -> bool {
         self.roles.iter().any(|one| one.role == role)
     }
 
-    /// Returns the organisation whose workloads the user may change.
+    /// Returns the organisation whose workloads the user may change. In a portal, people only read
+    /// them.
     pub fn runs_workloads_of(&self) -> Option<&OrgName> {
-        self.roles.iter().find(|one| runs_workloads(one)).map(|one| &one.organisation)
+        let role = self.roles.iter().find(|one| runs_workloads(one) && !self.is_visitor);
+        role.map(|one| &one.organisation)
     }
 
     /// Returns true if the user may change a site and its clusters.

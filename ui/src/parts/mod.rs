@@ -4,6 +4,7 @@ pub mod blocked;
 pub mod capacity;
 pub mod clusters;
 pub mod coordinators;
+pub mod costs;
 pub mod documents;
 pub mod evidence;
 pub mod exceptions;
@@ -11,15 +12,18 @@ pub mod exclusion;
 pub mod frame;
 pub mod health;
 pub mod me;
+pub mod offers;
 pub mod orders;
 pub mod reviews;
 pub mod search;
+pub mod shop;
 pub mod sites;
 pub mod standby;
 pub mod status;
 pub mod tasks;
 pub mod terms;
 pub mod timeline;
+pub mod trail;
 pub mod waiting;
 pub mod workloads;
 
@@ -74,13 +78,20 @@ pub fn line(name: &'static str, label: String, hint: String) -> Field {
     Field::Line { name, label, hint, value: String::new(), required: true }
 }
 
-/// Converts a table without column names from the command line to names and values.
+/// Converts a table without column names from the command line to names and values. Those without
+/// a value are left out.
 pub fn facts(table: verbund_view::Table) -> Block {
+    Block::Facts(fact_rows(table))
+}
+
+/// Like [`facts`], for callers that add or remove some.
+pub fn fact_rows(table: verbund_view::Table) -> Vec<(String, Cell)> {
     let fact = |row: Vec<verbund_view::Cell>| {
         let mut cells = row.into_iter().map(|cell| cell.text);
         (cells.next().unwrap_or_default(), Cell::from(cells.collect::<Vec<_>>().join(" ")))
     };
-    Block::Facts(table.into_rows().into_iter().map(fact).collect())
+    let all = table.into_rows().into_iter().map(fact);
+    all.filter(|(_, value)| !["", "-"].contains(&value.text.as_str())).collect()
 }
 
 /// Converts a table from the command line whose first row has the column names.

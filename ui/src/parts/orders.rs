@@ -1,38 +1,67 @@
 //! What the pages about services, orders and statements share.
 
 use verbund_client::failure::Failure;
+use verbund_client::now;
+use verbund_model::OrgName;
 use verbund_model::catalogue::{Order, OrderState};
-use verbund_model::resource::{OrganisationKey, UserRole};
+use verbund_model::resource::{OrganisationKey, Placement, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 use verbund_view::orders;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Tone};
+use crate::parts::health::{self, Health};
 use crate::parts::me::Me;
 use crate::server::input::Input;
 
-/// Returns links to the other lists of this area.
-pub fn areas(here: &str) -> Vec<Cell> {
+/// Returns the tabs of this area. Customers have them in the navigation.
+pub fn areas(me: &Me, here: &str) -> Option<Block> {
     let all = [
         (t!("kind-catalogue"), "/catalogue"),
         (t!("kind-orders"), "/orders"),
-        (t!("kind-statements"), "/statements"),
+        (t!("page-costs"), "/statements"),
     ];
-    all.into_iter().filter(|(_, to)| *to != here).map(|(text, to)| Cell::link(text, to)).collect()
+    let tab =
+        |(text, to): (String, &str)| if to == here { text.into() } else { Cell::link(text, to) };
+    (!me.is_only_customer()).then(|| Block::Tabs(all.into_iter().map(tab).collect()))
 }
 
-/// An active order is not green: its state does not prove that the service runs.
-pub fn state(order: &Order) -> Cell {
-    let tone = match order.state {
-        state if order.provider_excluded && !state.is_final() => Some(Tone::Bad),
-        OrderState::Waiting | OrderState::Providing => Some(Tone::Info),
-        OrderState::Ending | OrderState::Retained => Some(Tone::Warning),
-        OrderState::Refused | OrderState::Failed => Some(Tone::Bad),
-        OrderState::Active | OrderState::Closed | OrderState::Withdrawn => None,
+/// Returns the placement of the workload that provides an order's service.
+pub fn placement(ui: &WebUi, order: &Order) -> Option<std::sync::Arc<Placement>> {
+    let workload = order.shared_workload.as_ref().or(order.has_workload.then_some(&order.name))?;
+    ui.live.one_typed(Kind::Placement, workload.as_str()).filter(|_| !order.state.is_final())
+}
+
+/// Returns whether an order's service runs. `None` if it should not, or nobody measures it.
+pub fn health(ui: &WebUi, order: &Order, silences: &Silences) -> Option<Health> {
+    let placement = placement(ui, order).filter(|_| order.serves(now()))?;
+    Some(health::of(Some(&placement), silences).0)
+}
+
+/// Only an order whose workload is ready is green.
+pub fn state(ui: &WebUi, order: &Order, silences: &Silences) -> Cell {
+    let (text, health) = (orders::state(order), health(ui, order, silences));
+    let tone = match (order.state, health) {
+        (state, _) if order.provider_excluded && !state.is_final() => Some(Tone::Bad),
+        (_, Some(Health::Down)) => return Cell::marked(Tone::Bad, t!("page-service-down")),
+        (_, Some(Health::Unknown)) => {
+            return Cell::marked(Tone::Warning, t!("page-service-unknown"));
+        }
+        (OrderState::Providing, _) if orders::is_overdue(order) => Some(Tone::Warning),
+        (OrderState::Waiting | OrderState::Providing, _) => Some(Tone::Info),
+        (OrderState::Ending | OrderState::Retained, _) => Some(Tone::Warning),
+        (OrderState::Refused | OrderState::Failed, _) => Some(Tone::Bad),
+        (OrderState::Active, _) if order.wanted.is_some() => Some(Tone::Info),
+        (OrderState::Active, Some(Health::Waits)) => {
+            return Cell::marked(Tone::Warning, t!("page-service-waits"));
+        }
+        (OrderState::Active, Some(_)) => Some(Tone::Good),
+        (OrderState::Active | OrderState::Closed | OrderState::Withdrawn, _) => None,
     };
-    Cell { tone, ..orders::state(order).into() }
+    Cell { tone, ..text.into() }
 }
 
 fn stored_key(ui: &WebUi, me: &Me) -> Option<std::sync::Arc<OrganisationKey>> {
@@ -54,6 +83,9 @@ pub fn missing_key(ui: &WebUi, me: &Me, back: String) -> Vec<Block> {
     if !needs || stored_key(ui, me).is_some_and(|stored| stored.holders.contains_key(&ui.key)) {
         return Vec::new();
     }
+    if me.is_visitor {
+        return vec![Block::alert(Tone::Warning, t!("page-portal-key-missing"))];
+    }
     vec![Block::alert(Tone::Warning, t!("page-order-key-missing")), key_form(me, back)]
 }
 
@@ -73,14 +105,16 @@ pub fn key_form(me: &Me, back: String) -> Block {
 
 /// Returns the organisation whose orders or statements a list shows, and the field that chooses
 /// between those and all.
-pub fn scope<'a>(me: &'a Me, input: &Input) -> (Option<&'a verbund_model::OrgName>, Option<Field>) {
-    let options = |own: &verbund_model::OrgName| {
-        vec![(String::new(), own.to_string()), ("all".to_owned(), t!("page-all"))]
-    };
-    let (label, value) = (t!("column-organisation"), input.get("of").to_owned());
+pub fn scope<'a>(me: &'a Me, input: &Input) -> (Option<&'a OrgName>, Option<Field>) {
     let own = me.organisation.as_ref();
+    if me.is_visitor {
+        return (own, None);
+    }
+
+    let options = vec![(String::new(), t!("page-own")), ("all".to_owned(), t!("page-all"))];
+    let (label, value) = (t!("column-organisation"), input.get("of").to_owned());
     (
         own.filter(|_| value != "all"),
-        own.map(|own| Field::Choice { name: "of", label, options: options(own), value }),
+        own.map(|_| Field::Choice { name: "of", label, options, value }),
     )
 }

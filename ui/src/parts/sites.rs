@@ -56,6 +56,7 @@ pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences
 
     match &site.lost {
         _ if !site.standing.is_member() => standing(&serde_json::json!(site.standing)).into(),
+        _ if ui.live.is_old() => Cell::marked(Tone::Unknown, t!("page-health-unknown")),
         _ if !site.started => Cell::marked(Tone::Warning, t!("page-site-not-started")),
         Some(loss) => Cell::marked(Tone::Bad, t!("page-site-lost", since = local(loss.since))),
         None if site.nodes.is_empty() => Cell::marked(Tone::Warning, t!("page-site-no-node")),

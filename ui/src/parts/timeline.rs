@@ -11,8 +11,11 @@ use verbund_operations::workloads::placing;
 use verbund_texts::{age, local, millis_of, t, verdict_of};
 
 use crate::WebUi;
-use crate::html::{Bar, Block, Cell, Section, Table, Tone};
+use crate::html::{Axis, AxisStep, Bar, Block, Section, Tone};
 use crate::parts::{heading, section, tenths};
+
+/// A silence that began earlier before the verdict was another one.
+const LONGEST_DOUBT: Millis = 10 * 60 * 1000;
 
 /// When something happened, and what.
 type Step = (Millis, String);
@@ -43,6 +46,13 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
     let until = active.map_or(Millis::MAX, |copy| copy.since);
 
     let mut steps = outage(&verdicts(ui), (left, site.as_ref()), (began, until));
+    let silent = site.as_ref().and_then(|site| Some((ui.live.last_contact(site)?, site)));
+    if let (Some((at, site)), Some(&(lost, _))) = (silent, steps.first())
+        && (lost.saturating_sub(LONGEST_DOUBT)..lost).contains(&at)
+    {
+        steps.push((at, t!("page-step-last-contact", site = site.as_str())));
+    }
+    let outage_ends = steps.iter().map(|(at, _)| *at).max();
     steps.extend(request);
     steps.extend(stopping.map(|copy| (copy.since, t!("page-step-stop", cluster = left.as_str()))));
     steps.extend(
@@ -67,17 +77,19 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
     };
 
     let before = std::iter::once(begin).chain(steps.iter().map(|(at, _)| *at));
-    let row = |((at, what), before): (&Step, Millis)| {
-        let bar = Some(Bar::of(before - begin, at - before, end - begin));
-        vec![what.as_str().into(), local(*at).into(), Cell { bar, ..duration(at - begin).into() }]
+    let step = |((at, what), before): (&Step, Millis)| AxisStep {
+        text: what.clone(),
+        time: format!("{}, +{}", local(*at), duration(at - begin)),
+        bar: Bar::of(before - begin, at - before, end - begin),
+        tone: match outage_ends {
+            Some(last) if *at <= last => Tone::Bad,
+            _ if *at == end && arrival.is_some_and(|(arrival, _)| arrival.is_exact) => Tone::Good,
+            _ => Tone::Info,
+        },
     };
-    let table = Table {
-        caption: t!("page-timeline"),
-        head: vec![t!("page-what"), t!("column-time"), t!("page-since-beginning")],
-        rows: steps.iter().zip(before).map(row).collect(),
-        empty: String::new(),
-    };
-    Some(section("timeline", t!("page-timeline"), vec![state, Block::Table(table)]))
+    let marks = (0..=4).map(|quarter| duration((end - begin) * quarter / 4)).collect();
+    let axis = Axis { marks, steps: steps.iter().zip(before).map(step).collect() };
+    Some(section("timeline", t!("page-timeline"), vec![state, Block::Axis(axis)]))
 }
 
 /// Returns the voters' findings with their times, the oldest first.

@@ -7,8 +7,10 @@ use axum::response::{IntoResponse, Response};
 use http::{HeaderName, HeaderValue, StatusCode, header};
 use tokio::sync::watch::Receiver;
 
-/// Allows only scripts, styles and images of this server, and no frames around the page.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+use crate::html::ASSETS;
+
+/// Allows only scripts, styles, fonts and images of this server, and no frames around the page.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; connect-src 'self'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 pub struct Answer(Response);
@@ -37,9 +39,12 @@ impl Answer {
         Self::new(StatusCode::OK, "text/html; charset=utf-8", text)
     }
 
-    /// Returns a static file, such as the stylesheet. Browsers may cache it for an hour.
-    pub fn asset(kind: &'static str, text: &'static str) -> Self {
-        Self::new(StatusCode::OK, kind, text).with_header(header::CACHE_CONTROL, "max-age=3600")
+    /// Returns the static file at a path, such as the stylesheet. Browsers may cache it for an hour,
+    /// and a font for a month.
+    pub fn asset(path: &str) -> Option<Self> {
+        let (_, kind, content) = ASSETS.into_iter().find(|(known, ..)| *known == path)?;
+        let age = if kind.starts_with("font/") { "max-age=2592000" } else { "max-age=3600" };
+        Some(Self::new(StatusCode::OK, kind, content).with_header(header::CACHE_CONTROL, age))
     }
 
     /// Returns a file to download.
@@ -78,8 +83,11 @@ impl Answer {
     }
 
     #[must_use]
-    pub fn with_cookie(self, cookie: &str) -> Self {
-        self.with_header(header::SET_COOKIE, cookie)
+    pub fn with_cookie(mut self, cookie: &str) -> Self {
+        if let Ok(value) = HeaderValue::from_str(cookie) {
+            self.0.headers_mut().append(header::SET_COOKIE, value);
+        }
+        self
     }
 
     fn with_header(mut self, name: HeaderName, value: &str) -> Self {

@@ -58,13 +58,6 @@ impl Gate {
         pairs.any(|(name, value)| name == COOKIE && is_same(value, &self.secret))
     }
 
-    /// Returns the path of this page from which a form was submitted, if the browser sends it.
-    pub fn came_from(&self, headers: &HeaderMap) -> Option<String> {
-        let referrer = headers.get(header::REFERER)?.to_str().ok()?;
-        let path = referrer.strip_prefix("http://")?.strip_prefix(self.host.as_str())?;
-        path.starts_with('/').then(|| path.to_owned())
-    }
-
     /// Fails if the request does not use this page's host name. The error is the status to respond
     /// with.
     pub fn check_host(&self, headers: &HeaderMap) -> Result<(), StatusCode> {

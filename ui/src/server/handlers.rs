@@ -10,13 +10,15 @@ use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
 use axum::routing::{MethodRouter, any};
-use http::{HeaderMap, StatusCode, Uri};
+use http::{HeaderMap, StatusCode, Uri, header};
 use verbund_client::failure::Failure;
 
 use crate::html::{self, Page};
 use crate::pages::{self, Done};
 use crate::server::answer::Answer;
 use crate::server::input::{self, Input};
+use crate::server::kept;
+use crate::server::refused::Submitted;
 use crate::{WebUi, parts};
 
 type Ui = Arc<WebUi>;
@@ -47,9 +49,10 @@ impl Pages {
     }
 
     pub fn into_router(self) -> Router<Ui> {
-        self.0.fallback(|State(ui): State<Ui>, uri: Uri| async move {
-            ui.answer_with_page(&uri, Ok(None))
-        })
+        let kept = any(async |State(ui): State<Ui>, uri: Uri| ui.kept_answer(&uri));
+        self.0.route("/answers/{number}", kept).fallback(
+            |State(ui): State<Ui>, uri: Uri| async move { ui.answer_with_page(&uri, Ok(None)) },
+        )
     }
 }
 
@@ -87,13 +90,19 @@ where
 {
     any(move |State(ui): State<Ui>, uri: Uri, headers: HeaderMap, body: Body| async move {
         ui.results.clear();
-        let done = match input::read(&headers, body).await {
-            Ok(form) => {
-                submit(Arc::clone(&ui), names(pattern, uri.path()), form).await.map(Into::into)
-            }
+        let form = match input::read(&headers, body).await {
+            Ok(form) => form,
+            Err(failure) => return ui.refuse(uri.path(), &headers, Input::default(), failure),
+        };
+
+        let done = match ui.check_subject(uri.path(), &form) {
+            Ok(()) => submit(Arc::clone(&ui), names(pattern, uri.path()), form.clone()).await,
             Err(failure) => Err(failure),
         };
-        ui.answer_form(uri.path(), &headers, done)
+        match done {
+            Ok(done) => ui.answer_form(uri.path(), done.into()),
+            Err(failure) => ui.refuse(uri.path(), &headers, form, failure),
+        }
     })
 }
 
@@ -127,31 +136,65 @@ impl WebUi {
         Answer::html(html::render(&parts::frame::frame(self, address), page))
     }
 
+    /// Returns the answer to an earlier form.
+    pub fn kept_answer(&self, uri: &Uri) -> Answer {
+        let Some((area, mut page)) = self.answers.at(uri.path()) else {
+            return self.answer_with_page(uri, Ok(None));
+        };
+        self.restore_input(uri, &mut page);
+        self.render(&page, &area)
+    }
+
+    fn restore_input(&self, uri: &Uri, page: &mut Page) {
+        let query = Input::of_query(uri.query().unwrap_or_default());
+        if let Some(submitted) = self.answers.input(uri.path(), query.get(kept::INPUT)) {
+            submitted.restore(page);
+        }
+    }
+
     fn answer_with_page(&self, uri: &Uri, page: Result<Option<Page>, Failure>) -> Answer {
         let (path, query) = (uri.path(), uri.query().unwrap_or_default());
         let address = if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") };
 
-        match page {
-            Ok(Some(page)) => self.render(&page, &address),
-            Ok(None) if !self.live.is_known() => self.render(&pages::asking(), &address),
-            Ok(None) => {
-                self.render(&pages::nothing(path), &address).with_status(StatusCode::NOT_FOUND)
-            }
-            Err(failure) => self.render(&parts::error_page(&failure), &address),
-        }
+        let (mut page, status) = match page {
+            Ok(Some(page)) => (page, StatusCode::OK),
+            Ok(None) if !self.live.is_known() => (pages::asking(), StatusCode::OK),
+            Ok(None) => (pages::nothing(path), StatusCode::NOT_FOUND),
+            Err(failure) => (parts::error_page(&self.explained(failure)), StatusCode::OK),
+        };
+        self.stamp(&mut page);
+        self.restore_input(uri, &mut page);
+        self.render(&page, &address).with_status(status)
     }
 
-    fn answer_form(&self, path: &str, headers: &HeaderMap, done: Result<Done, Failure>) -> Answer {
-        match done.unwrap_or_else(|failure| {
-            Done::Page(pages::refused(&failure, self.gate.came_from(headers)))
-        }) {
+    fn answer_form(&self, path: &str, done: Done) -> Answer {
+        match done {
             Done::Redirect(to) => {
                 self.results.show_at(&to);
                 Answer::redirect(&to)
             }
-            Done::Page(page) => Answer::redirect(&self.answers.keep(path, page)),
+            Done::Page(mut page) => {
+                self.stamp(&mut page);
+                Answer::redirect(&self.answers.keep(path, page))
+            }
             Done::File { name, content } => Answer::file(&name, content),
         }
+    }
+
+    /// Leads back to the form. If the browser does not say where that is, shows only the failure.
+    fn refuse(&self, path: &str, headers: &HeaderMap, form: Input, failure: Failure) -> Answer {
+        let failure = self.explained(failure);
+        Answer::redirect(&match Self::came_from(headers) {
+            Some(page) => self.answers.keep_input(&page, Submitted::refused(path, form, &failure)),
+            None => self.answers.keep(path, parts::error_page(&failure)),
+        })
+    }
+
+    /// Returns the address of the page from which a form was submitted. Its origin was checked.
+    fn came_from(headers: &HeaderMap) -> Option<String> {
+        let text = |name| headers.get(name)?.to_str().ok();
+        let address = text(header::REFERER)?.strip_prefix(text(header::ORIGIN)?)?;
+        (pages::local_path(address) == address).then(|| address.to_owned())
     }
 }
 

@@ -1,7 +1,12 @@
 //! The fields of submitted forms and of queries.
 
+use std::str::FromStr;
+use std::sync::Arc;
+
 use axum::body::{Body, Bytes};
 use http::{HeaderMap, header};
+use parking_lot::Mutex;
+use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::Hash;
@@ -12,10 +17,23 @@ const MAX_FORM: usize = 64 * 1024 * 1024;
 /// The maximum size in bytes of a file that is read as text. A document with its manifests fits.
 const MAX_TEXT: usize = 4 * 1024 * 1024;
 
-#[derive(Debug, Default)]
-pub struct Input(Vec<Entry>);
+/// Its clones share the faults, so the caller of a handler sees which fields that has blamed.
+#[derive(Clone, Debug, Default)]
+pub struct Input {
+    entries: Vec<Entry>,
+    faults: Arc<Mutex<Vec<Fault>>>,
+}
 
-#[derive(Debug)]
+/// What is wrong with a field.
+#[derive(Clone, Debug)]
+pub struct Fault {
+    pub field: &'static str,
+    /// The position among the fields of this name.
+    pub number: usize,
+    pub text: String,
+}
+
+#[derive(Clone, Debug)]
 struct Entry {
     field: String,
     text: String,
@@ -31,11 +49,50 @@ impl Entry {
 
 impl Input {
     pub fn of_query(query: &str) -> Self {
-        Self(form_urlencoded::parse(query.as_bytes()).into_owned().map(Entry::text).collect())
+        Self::of(form_urlencoded::parse(query.as_bytes()).into_owned().map(Entry::text).collect())
+    }
+
+    fn of(entries: Vec<Entry>) -> Self {
+        Self { entries, faults: Arc::default() }
+    }
+
+    /// Parses a field. If that fails, the field is blamed.
+    pub fn parse<T: FromStr<Err: Into<Failure>>>(&self, name: &'static str) -> Result<T, Failure> {
+        self.get(name)
+            .parse()
+            .map_err(|error: T::Err| self.blame(name, error.into().exit_with(Exit::Usage)))
+    }
+
+    /// Notes that a failure is about a field, and returns it.
+    pub fn blame(&self, field: &'static str, failure: Failure) -> Failure {
+        self.add_fault(field, 0, failure.problem().to_owned());
+        failure
+    }
+
+    pub fn add_fault(&self, field: &'static str, number: usize, text: String) {
+        self.faults.lock().push(Fault { field, number, text });
+    }
+
+    pub fn faults(&self) -> Vec<Fault> {
+        self.faults.lock().clone()
+    }
+
+    /// Fails if any field was blamed. So users see all their mistakes at once.
+    pub fn check_faults(&self) -> Result<(), Failure> {
+        match self.faults.lock().len() {
+            0 => Ok(()),
+            count => Err(Failure::usage(t!("page-faults", count = count))),
+        }
+    }
+
+    /// Returns the texts alone, to fill the form in again.
+    pub fn without_files(mut self) -> Self {
+        self.entries.retain(|entry| entry.file.is_none());
+        self
     }
 
     fn first(&self, name: &str) -> Option<&Entry> {
-        self.0.iter().find(|entry| entry.field == name)
+        self.entries.iter().find(|entry| entry.field == name)
     }
 
     /// Returns the text of a field without surrounding spaces, or an empty text.
@@ -50,12 +107,12 @@ impl Input {
 
     /// Returns all values that were selected in a field.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
-        self.0.iter().filter(move |entry| entry.field == name).map(|entry| entry.text.trim())
+        self.entries.iter().filter(move |entry| entry.field == name).map(|entry| entry.text.trim())
     }
 
     /// Returns all fields as names and texts.
     pub fn pairs(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|entry| (entry.field.as_str(), entry.text.as_str()))
+        self.entries.iter().map(|entry| (entry.field.as_str(), entry.text.as_str()))
     }
 
     /// Returns the SHA-256 of an uploaded file; `None` if there is none.
@@ -78,7 +135,7 @@ impl Input {
         if self.has("sure") {
             Ok(())
         } else {
-            Err(Failure::usage(t!("page-not-sure")).remedy(t!("page-tick")))
+            Err(self.blame("sure", Failure::usage(t!("page-not-sure")).remedy(t!("page-tick"))))
         }
     }
 }
@@ -93,7 +150,9 @@ pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
     })?;
 
     let Ok(boundary) = multer::parse_boundary(kind) else {
-        return Ok(Input(form_urlencoded::parse(&bytes).into_owned().map(Entry::text).collect()));
+        return Ok(Input::of(
+            form_urlencoded::parse(&bytes).into_owned().map(Entry::text).collect(),
+        ));
     };
 
     let whole = futures::stream::once(async move { Ok::<_, std::convert::Infallible>(bytes) });
@@ -111,5 +170,5 @@ pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
         };
         fields.push(Entry { field, text, file: is_file.then_some(bytes) });
     }
-    Ok(Input(fields))
+    Ok(Input::of(fields))
 }

@@ -1,6 +1,7 @@
 //! The latest known state of the federation. A watch keeps it up to date, so that pages need not
 //! wait for a site.
 
+use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,8 +16,8 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, from_resource, now};
 use verbund_machine::planner::SiteLoss;
 use verbund_model::resource::Millis;
-use verbund_model::view::{Change, Kind, Resource};
-use verbund_model::{KeyId, OrgName, SiteName};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Accepted, KeyId, OrgName, SiteName};
 use verbund_operations::cache::lists::{Lists, organisation_of};
 use verbund_operations::cache::mirror::Mirror;
 
@@ -33,19 +34,27 @@ const DETAILS_INTERVAL: Duration = Duration::from_secs(10);
 /// How long pages are updated frequently after the user has changed something.
 const HURRY_MS: Millis = 30_000;
 
-/// The known state of the federation.
-#[derive(Default)]
+/// The known state of the federation, for one user.
+#[derive(Clone)]
 pub struct Live {
     /// The user's key.
-    me: Option<KeyId>,
+    me: KeyId,
+    known: Arc<Known>,
+}
+
+/// The known state of the federation. All users of a portal share it.
+#[derive(Default)]
+pub struct Known {
     pub drills: Drills,
     pub arrivals: Arrivals,
-    resources: Mirror,
+    resources: Arc<Mirror>,
     /// A watch of all kinds leaves these out, so they have their own.
     data_copies: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
     others: Mutex<(Millis, Vec<Status>)>,
+    /// When each site was last heard before its latest silence. The log has only the verdict.
+    last_contacts: Mutex<BTreeMap<SiteName, Millis>>,
     losses: Mutex<Vec<SiteLoss>>,
     formats: Mutex<Option<Formats>>,
     update_error: Mutex<Option<String>>,
@@ -64,9 +73,34 @@ pub struct LastStatus {
 }
 
 impl Live {
-    /// Creates an empty state for the user who has this key.
-    pub fn of(me: KeyId) -> Self {
-        Self { me: Some(me), ..Self::default() }
+    pub const fn new(me: KeyId, known: Arc<Known>) -> Self {
+        Self { me, known }
+    }
+}
+
+impl Known {
+    /// Uses a mirror that the caller keeps up to date. It must report each change to [`Self::note`].
+    pub fn beside(resources: Arc<Mirror>) -> Self {
+        Self { resources, ..Self::default() }
+    }
+
+    /// Notes that a resource of the mirror has changed. With `None`, any may have.
+    pub fn note(&self, change: Option<(Kind, &str)>) {
+        match change {
+            Some((Kind::Placement, name)) => {
+                self.one(Kind::Placement, name).iter().for_each(|one| self.see_placement(one, true))
+            }
+            Some(_) => {}
+            None => {
+                self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false))
+            }
+        }
+        self.changed();
+    }
+
+    /// Keeps up to date what is not in the caller's mirror. Never returns.
+    pub async fn follow_beside(&self, client: &Client) {
+        tokio::join!(self.poll_status(client), self.watch_data_copies(client));
     }
 
     /// Returns a receiver that is notified of each change.
@@ -107,6 +141,20 @@ impl Live {
         others.1.iter().find(|status| status.site == *site).map(|status| (others.0, status.clone()))
     }
 
+    /// Returns when a site was last heard before its latest silence.
+    pub fn last_contact(&self, site: &SiteName) -> Option<Millis> {
+        self.last_contacts.lock().get(site).copied()
+    }
+
+    fn note_silences(&self, status: &Status) {
+        let silent =
+            status.sites.iter().filter(|site| site.nodes.iter().all(|node| !status.answers(node)));
+        self.last_contacts.lock().extend(silent.filter_map(|site| {
+            let ago = site.nodes.iter().filter_map(|node| node.last_seen_ms).min()?;
+            Some((site.site.clone(), status.now.saturating_sub(ago)))
+        }));
+    }
+
     /// Returns what the loss of each site would mean.
     pub fn losses(&self) -> Vec<SiteLoss> {
         self.losses.lock().clone()
@@ -126,10 +174,15 @@ impl Live {
     /// it was before.
     pub async fn reach(&self, kind: Kind, name: &str, version: u64) {
         let mut changes = self.changes();
-        let is_there = |_: &u64| {
-            self.one(kind, name).is_some_and(|one| one.metadata.resource_version >= version)
-        };
+        let is_there = |_: &u64| self.version(kind, name).is_some_and(|(now, _)| now >= version);
         let _late = tokio::time::timeout(STATUS_INTERVAL, changes.wait_for(is_there)).await;
+    }
+
+    /// Like [`Self::reach`], for the result of a change.
+    pub async fn reach_accepted(&self, kind: Kind, name: &str, accepted: &Accepted) {
+        if let Accepted::Changed { version } = accepted {
+            self.reach(kind, name, *version).await;
+        }
     }
 
     /// Updates pages frequently for a while.
@@ -144,7 +197,8 @@ impl Live {
             self.watch(client),
             self.poll_status(client),
             self.poll_details(client),
-            self.tick()
+            self.tick(),
+            client.follow_sites()
         );
     }
 
@@ -173,22 +227,16 @@ impl Live {
         loop {
             self.begin_watch();
             let each = |item: Watched| {
-                let (is_first_state, is_complete) =
-                    (matches!(item, Watched::Resource(_)), matches!(item, Watched::Live));
-                if let Watched::Change(event) = &item
-                    && event.change != Change::Deleted
-                    && event.resource.kind == Kind::Placement
-                {
-                    self.see_placement(&event.resource, true);
-                }
+                let change = match &item {
+                    Watched::Resource(_) => None,
+                    Watched::Live => Some(None),
+                    Watched::Change(event) => {
+                        Some(Some((event.resource.kind, event.resource.metadata.name.clone())))
+                    }
+                };
                 self.see(item);
-                if is_complete {
-                    self.every(Kind::Placement)
-                        .iter()
-                        .for_each(|one| self.see_placement(one, false));
-                }
-                if !is_first_state {
-                    self.changed();
+                if let Some(change) = change {
+                    self.note(change.as_ref().map(|(kind, name)| (*kind, name.as_str())));
                 }
                 Ok(true)
             };
@@ -235,6 +283,7 @@ impl Live {
         loop {
             match client.status_with_delays().await {
                 Ok(status) => {
+                    self.note_silences(&status);
                     let before =
                         self.last_status.lock().replace(Arc::new(LastStatus { at: now(), status }));
                     let after = self.last_status();
@@ -293,6 +342,14 @@ impl Live {
 }
 
 impl Deref for Live {
+    type Target = Known;
+
+    fn deref(&self) -> &Known {
+        &self.known
+    }
+}
+
+impl Deref for Known {
     type Target = Mirror;
 
     fn deref(&self) -> &Mirror {
@@ -367,11 +424,11 @@ impl Lists for Live {
     }
 
     async fn own_organisation(&self) -> Option<OrgName> {
-        organisation_of(&*self.one(Kind::Key, &self.me?.to_string())?)
+        organisation_of(&*self.one(Kind::Key, &self.me.to_string())?)
     }
 
     fn own_key(&self) -> Option<KeyId> {
-        self.me
+        Some(self.me)
     }
 }
 

@@ -61,7 +61,7 @@ impl Rejections {
             }
 
             let Ok(listing) =
-                listing::read(&ui.client, &ui.record, &filter, verbund_texts::lang()).await
+                listing::read(&ui.client, &ui.record.cache, &filter, verbund_texts::lang()).await
             else {
                 tokio::time::sleep(RETRY).await;
                 continue;

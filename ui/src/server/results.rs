@@ -57,7 +57,7 @@ impl Results {
 impl WebUi {
     pub async fn write_if(&self, change: Change) -> Result<Accepted, Failure> {
         let about = change.about.clone();
-        let accepted = self.client.write_if(change).await?;
+        let accepted = self.writer().await?.write_if(change).await?;
         self.results.tell_outcome(&about, &accepted);
         Ok(accepted)
     }
@@ -65,7 +65,7 @@ impl WebUi {
     /// Submits independent changes, and tells `done`. If some fail, the error says how many
     /// succeeded.
     pub async fn write_all(&self, changes: Vec<Change>, done: String) -> Result<(), Failure> {
-        let results = self.client.write_all(changes).await?;
+        let results = self.writer().await?.write_all(changes).await?;
         let (all, accepted) =
             (results.len(), results.iter().filter(|result| result.is_ok()).count());
         match results.into_iter().find_map(Result::err) {

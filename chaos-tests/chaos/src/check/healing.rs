@@ -101,7 +101,6 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
     ensure!(now.watched > before.watched, "the watcher has got no change");
 
     nodes(world)?;
-    world.revive_provider()?;
     workloads(world)?;
     orders(world)?;
     evidence(world)?;
@@ -255,7 +254,7 @@ fn names(world: &World, wanted: &BTreeSet<String>) -> Result<()> {
     Ok(())
 }
 
-fn orders(world: &World) -> Result<()> {
+fn orders(world: &mut World) -> Result<()> {
     for name in &world.orders {
         let order: Value = world.desk.json(
             crate::desk::CUSTOMER,
@@ -264,7 +263,7 @@ fn orders(world: &World) -> Result<()> {
         )?;
         ensure!(order["status"]["state"] == "active", "{name} is {}", order["status"]["state"]);
     }
-    Ok(())
+    world.shop.as_mut().map_or(Ok(()), |shop| shop.check(&world.orders))
 }
 
 fn exclusive_workloads_down(world: &World) -> Result<Vec<String>> {

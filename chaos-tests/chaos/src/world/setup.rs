@@ -45,7 +45,7 @@ impl World {
             load: None,
             workloads: BTreeMap::new(),
             orders: Vec::new(),
-            provider: None,
+            shop: None,
             record: Record::default(),
             has_delay: schedule.delay,
             shim_library,

@@ -59,6 +59,7 @@ impl Market<'_> {
                 plan,
                 consent: [].into(),
                 request: request.clone(),
+                offer: None,
             })
         };
         let each = |step: &dyn Fn(u32) -> Result<OrderStep>| {

@@ -60,7 +60,7 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     one.click("#evidence [href='/evidence/c5-s1']").await?;
     one.fill("#review form:has(.grave) [name=reason]", "it is of another building").await?;
     one.click("#review button.grave").await?;
-    one.until("#frame-lead .bad", "The action failed").await?;
+    one.until(".refusal", "").await?;
     one.go("/evidence/c5-s1").await?;
     one.until("#review", "not reviewed yet").await?;
     one.fill("#review form:has(.grave) [name=reason]", "it is of another building").await?;
@@ -188,7 +188,7 @@ async fn suspension(federation: &Federation, one: &Browser, two: &Browser) -> Re
     one.go("/sites/s3").await?;
     one.fill("#suspension [name=reason]", "odd sign-ins").await?;
     one.click("#suspension button").await?;
-    one.until("#frame-lead .bad", "The action failed").await?;
+    one.until(".refusal", "").await?;
     ensure!(
         standing()?["status"]["standing"] == "active",
         "the site was suspended without confirmation"
@@ -307,7 +307,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     one.go("/exclusion").await?;
     one.fill("#reason", "the keys were copied").await?;
     one.click("#begin button").await?;
-    one.until("#frame-lead .bad", "The action failed").await?;
+    one.until(".refusal", "").await?;
     let prepare = async || {
         one.go("/exclusion?site=s3").await?;
         one.fill("#reason", "the keys were copied").await?;
@@ -317,9 +317,8 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     // Without the tick, nothing is signed.
     prepare().await?;
     one.click("#sign button.grave").await?;
-    one.until("#frame-lead .bad", "The action failed").await?;
-    // The page links back, with all fields filled in.
-    one.click("#frame-lead a").await?;
+    one.until(".refusal", "").await?;
+    // The page is shown again, with all fields filled in.
     one.until("#impact", "2 of 3").await?;
     let (impact, moves) = (one.text("#impact").await?, one.text("#moves").await?);
     one.click("#sign [name=sure]").await?;
@@ -369,7 +368,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     );
     // Without the tick, nothing is signed.
     two.click("#sign button.grave").await?;
-    two.until("#frame-lead .bad", "The action failed").await?;
+    two.until(".refusal", "").await?;
     let standing = || federation.cli.json(&["--context", "s1", "get", "sites", "s3"]);
     ensure!(
         standing()?["status"]["standing"] == "active",

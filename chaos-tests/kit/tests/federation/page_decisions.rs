@@ -48,6 +48,6 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.click("#runs [name=stopped]").await?;
     page.click("#runs button").await?;
     page.until("#runs .good", "ready").await?;
-    page.until("#timeline tbody tr:first-child", "The other sites found s3 lost").await?;
-    page.until("#timeline tbody tr:last-child", "was ready").await.map(drop)
+    page.until("#timeline .axis", "The other sites found s3 lost").await?;
+    page.until("#timeline .axis li:last-child", "was ready").await.map(drop)
 }

@@ -149,7 +149,7 @@ async fn move_without_standby(federation: &Federation, page: &Browser) -> Result
     page.until("#plan .warning", "Afterwards kfz has no standby").await?;
     page.until_gone(&format!("#target option[value='{third}-1']")).await?;
     page.click("#plan button").await?;
-    page.until("#frame-lead", "Tick the box").await?;
+    page.until("#plan .refusal", "Tick the box").await?;
     page.go(&preview).await?;
     page.click("#plan [name=no-standby]").await?;
     page.click("#plan button").await?;
@@ -172,7 +172,7 @@ async fn create_and_delete(page: &Browser, sample: &Workload) -> Result<()> {
     page.until("h1", "Create a workload").await?;
     page.fill("#name", "kfz").await?;
     page.click("#new button").await?;
-    page.until("#frame-lead", "kfz already exists").await?;
+    page.until("#new form", "kfz already exists").await?;
     page.run("document.querySelector('#name').value = 'bauamt'").await?;
     page.click("#new button").await?;
     page.until("#would", "standby").await?;
@@ -186,7 +186,7 @@ async fn create_and_delete(page: &Browser, sample: &Workload) -> Result<()> {
     page.until("#losses tr:has(.warning)", "one workload is down until a person").await?;
     page.go("/workloads/bauamt").await?;
 
-    page.click("#frame-lead [href$='/output']").await?;
+    page.click(".actions [href$='/output']").await?;
     page.until("#wrote pre", "-1 ").await?;
     page.until_true(
         "a time in each line",
@@ -228,7 +228,7 @@ async fn create_from_a_chart(federation: &Federation, page: &Browser) -> Result<
     page.fill("#name", "amt").await?;
     page.click("#new button").await?;
     // After an error, the form still has the chart.
-    page.until("#frame-lead .bad", "text is missing").await?;
+    page.until("#new form", "text is missing").await?;
     page.fill("#values", "text: guten-tag").await?;
     page.click("#new button").await?;
     page.until("#would", "standby").await?;
@@ -291,15 +291,17 @@ async fn outgrown_standby(
 async fn timeline(page: &Browser) -> Result<()> {
     page.go("/workloads/kfz").await?;
     page.until("#timeline", "From the first step to the last").await?;
-    page.until("#timeline tbody tr:first-child", "The other sites found s3 lost").await?;
-    page.until("#timeline tbody tr:has(.shares):nth-child(n+2)", "was told to").await?;
-    page.until("#timeline tbody tr:last-child", "was ready").await?;
+    page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
+    page.until("#timeline .axis li.bad + li.bad", "The other sites found s3 lost").await?;
+    page.until("#timeline .axis", "was told to").await?;
+    page.until("#timeline .axis li:last-child", "was ready").await?;
     let is_short = "const time = document.querySelector('#timeline time'); return time.innerText.length < time.title.length";
     page.until_true("a short time with the exact one as its tooltip", is_short).await.map(drop)
 }
 
 async fn audit_log(page: &Browser) -> Result<()> {
     page.go("/record?machines=yes").await?;
+    page.until("#frame-lead", "Verified up to index").await?;
     ensure!(page.run("return document.querySelectorAll('#list tbody tr').length").await? == 100);
     page.click("#list [href*='skip=100']").await?;
     page.until("#list [href*='skip=0']", "").await.map(drop)

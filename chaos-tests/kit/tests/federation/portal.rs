@@ -1,53 +1,24 @@
 //! Programs order through the portal: with its JSON API and as a service broker. Receivers get
 //! events.
 
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{TcpListener, TcpStream};
+use std::io::Write as _;
+use std::net::TcpListener;
 use std::sync::mpsc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use data_encoding::BASE64;
 use serde_json::{Value, json};
-use verbund_kit::market::{CUSTOMER, DELIVERY, Market, PROVIDER, TEMPLATE};
-use verbund_kit::{Federation, Ports, Process, Settings, until_blocking};
+use verbund_kit::market::{CUSTOMER, DELIVERY, ENTRY, Market, PROVIDER, TEMPLATE};
+use verbund_kit::web::Message;
+use verbund_kit::{Federation, Portal, Ports, Settings, until_blocking};
 
 const PATIENCE: Duration = Duration::from_secs(90);
 
-/// An HTTP message: its first line and headers in lower case, and its body.
-struct Message {
-    head: String,
-    body: String,
-}
-
-impl Message {
-    fn read(stream: &TcpStream) -> Result<Self> {
-        let (mut reader, mut head) = (BufReader::new(stream), String::new());
-        while reader.read_line(&mut head)? > 2 {}
-        let mut message = Self { head: head.to_lowercase(), body: String::new() };
-        reader.take(message.header("content-length").parse()?).read_to_string(&mut message.body)?;
-        Ok(message)
-    }
-
-    fn header(&self, name: &str) -> &str {
-        self.head
-            .lines()
-            .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
-            .unwrap_or_default()
-    }
-
-    /// Returns the body of an answer that must have this status.
-    #[track_caller]
-    fn expect(&self, status: u16) -> Value {
-        assert!(self.head.starts_with(&format!("http/1.1 {status}")), "{}{}", self.head, self.body);
-        serde_json::from_str(&self.body).unwrap_or_default()
-    }
-}
-
 #[derive(Clone)]
-struct Caller {
-    port: u16,
-    headers: String,
+pub struct Caller {
+    pub port: u16,
+    pub headers: String,
 }
 
 impl Caller {
@@ -65,18 +36,12 @@ impl Caller {
         Self { port: self.port, headers: format!("{}{header}\r\n", self.headers) }
     }
 
-    fn send(&self, request: &str, body: &Value) -> Result<Message> {
-        let (mut stream, body) = (TcpStream::connect(("127.0.0.1", self.port))?, body.to_string());
-        let head = format!(
-            "Host: x\r\nContent-Type: application/json\r\nContent-Length: {}\r\n{}",
-            body.len(),
-            self.headers
-        );
-        stream.write_all(format!("{request} HTTP/1.1\r\n{head}\r\n{body}").as_bytes())?;
-        Message::read(&stream)
+    pub fn send(&self, request: &str, body: &Value) -> Result<Message> {
+        let headers = format!("Host: x\r\nContent-Type: application/json\r\n{}", self.headers);
+        Message::exchange(self.port, request, &headers, &body.to_string())
     }
 
-    fn get(&self, path: &str) -> Result<Message> {
+    pub fn get(&self, path: &str) -> Result<Message> {
         self.send(&format!("GET {path}"), &json!({}))
     }
 
@@ -125,23 +90,14 @@ async fn programs_order_through_the_portal() -> Result<()> {
         "clients": {"shop": {"context": CUSTOMER, "secret": new["hash"]}, "desk": {"context": PROVIDER, "secret": new["hash"]}},
         "events": [
             {"client": "shop", "url": format!("http://127.0.0.1:{hook}/"), "kinds": ["orders"], "secretFile": "hook.key"},
-            {"client": "desk", "url": format!("http://127.0.0.1:{tickets}/"), "kinds": ["incidents"], "template": "ticket.json", "reference": "/id"},
+            {"client": "desk", "url": format!("http://127.0.0.1:{tickets}/"), "kinds": ["incidents"], "template": "ticket.json", "reference": "/id",
+             "update": {"url": format!("http://127.0.0.1:{tickets}/{{reference}}"), "method": "PUT"}},
         ],
         "rate": 1000,
     });
     let (shop, desk) = (Caller::new(inner, "shop", password), Caller::new(inner, "desk", password));
-    let start = |config: &Value| -> Result<Process> {
-        let mut command = federation.cli.command(&[
-            "portal",
-            "--config",
-            &market.file("portal.yaml", &config.to_string())?,
-        ]);
-        let process = Process::spawn("portal", &mut command, &federation.cli.path("portal.log"))?;
-        until_blocking("the portal", PATIENCE, || {
-            shop.get("/livez").with_context(|| process.log_tail())
-        })?;
-        Ok(process)
-    };
+    let start =
+        |config: &Value| Portal::start(&federation.cli, config).map(|portal| portal.process);
     let portal = start(&config)?;
 
     guards(&shop, &Caller::new(inner, "shop", "wrong"))?;
@@ -181,9 +137,8 @@ async fn programs_order_through_the_portal() -> Result<()> {
         last == json!({"title": "melde-db: bleibt", "ticket": "4711", "closed": true}),
         "{last}"
     );
-    let limited = (0..100)
-        .filter_map(|_| shop.get("/v1/none").ok())
-        .find(|answer| answer.head.starts_with("http/1.1 429"));
+    let limited =
+        (0..100).filter_map(|_| shop.get("/v1/none").ok()).find(|answer| answer.status() == 429);
     ensure!(limited.is_some_and(|answer| answer.header("retry-after") == "1"));
 
     config["listen"][0]["address"] = json!("0.0.0.0:0");
@@ -203,7 +158,7 @@ fn guards(shop: &Caller, stranger: &Caller) -> Result<()> {
     }
     shop.with("Origin: https://elsewhere.example").get("/v1/orders")?.expect(403);
     shop.send("POST /v1/orders", &json!({"name": "x".repeat(64 * 1024)}))?.expect(413);
-    ensure!(shop.send("PUT /v1/orders", &json!({}))?.header("allow") == "get, post");
+    ensure!(shop.send("PUT /v1/orders", &json!({}))?.header("allow") == "GET, POST");
     let problem = shop
         .with("Accept-Language: de")
         .send("POST /v1/orders", &json!({"name": "a", "entri": "b"}))?
@@ -254,6 +209,8 @@ fn orders(shop: &Caller, desk: &Caller, from_internet: &Caller) -> Result<()> {
             "{list}"
         );
     }
+    let platform = from_internet.with("X-Broker-API-Version: 2.17");
+    ensure!(platform.get("/v2/catalog")?.expect(200)["services"] == json!([]));
     Ok(())
 }
 
@@ -261,16 +218,19 @@ fn incidents(shop: &Caller, desk: &Caller, tickets: &mpsc::Receiver<Message>) ->
     let incident = json!({"name": "langsam", "order": "melde-db", "text": "\"sehr\" langsam"});
     shop.send("POST /v1/incidents", &incident)?.expect(201);
     shop.send("POST /v1/incidents", &incident)?.expect(200);
-    let ticket =
-        || Ok::<Value, anyhow::Error>(serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?);
+    let ticket = |request: &str| {
+        let message = tickets.recv_timeout(PATIENCE)?;
+        ensure!(message.head.starts_with(request), "{}", message.head);
+        Ok::<Value, anyhow::Error>(serde_json::from_str(&message.body)?)
+    };
     ensure!(
-        ticket()?
+        ticket("POST / ")?
             == json!({"title": "melde-db: \"sehr\" langsam", "ticket": null, "closed": false})
     );
     desk.until("/v1/incidents", "/items/0/reference", "4711")?;
     ensure!(desk.send("DELETE /v1/incidents/langsam", &json!({}))?.expect(200)["closed"] == true);
     ensure!(
-        ticket()?
+        ticket("PUT /4711 ")?
             == json!({"title": "melde-db: \"sehr\" langsam", "ticket": "4711", "closed": true})
     );
     shop.send(
@@ -278,7 +238,7 @@ fn incidents(shop: &Caller, desk: &Caller, tickets: &mpsc::Receiver<Message>) ->
         &json!({"name": "offen", "order": "melde-db", "text": "bleibt"}),
     )?
     .expect(201);
-    ensure!(ticket()?["closed"] == false);
+    ensure!(ticket("POST / ")?["closed"] == false);
     Ok(())
 }
 
@@ -323,5 +283,72 @@ fn broker(shop: &Caller) -> Result<()> {
     )?;
     platform.send(&delete, &json!({}))?.expect(410);
     platform.get(&binding)?.expect(404);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn programs_can_order_again_name_the_offer_and_change_their_login() -> Result<()> {
+    let federation = Federation::of(1, Settings::default()).await?;
+    let market = Market(&federation);
+    market.open()?;
+    market.run(CUSTOMER, "create order-key")?;
+
+    let [old, new] = [(); 2].map(|()| federation.cli.json(&["portal", "--new-secret"]).unwrap());
+    let (port, password) =
+        (Ports::free()?, |secret: &Value| secret["secret"].as_str().unwrap().to_owned());
+    let client = json!({"context": CUSTOMER, "secret": old["hash"], "otherSecret": new["hash"]});
+    let mut config = json!({
+        "listen": [{"address": format!("127.0.0.1:{port}"), "network": "landesnetz"}],
+        "clients": {"shop": client, "desk": {"context": PROVIDER, "secret": old["hash"]}},
+        "rate": 1000,
+    });
+    let portal = Portal::start(&federation.cli, &config)?;
+    let (shop, desk) =
+        (Caller::new(port, "shop", &password(&new)), Caller::new(port, "desk", &password(&old)));
+
+    // The price changes after the program has read it.
+    let seen = shop.get("/v1/catalogue/postgresql")?.expect(200)["digest"].take();
+    let dearer = market.file("entry.yaml", &ENTRY.replace("\"140\"", "\"1400\""))?;
+    market.run(PROVIDER, &format!("apply --org o1 -f {dearer}"))?;
+    let mut order = json!({"name": "nein-db", "entry": "postgresql", "plan": "m", "offer": seen});
+    shop.send("POST /v1/orders", &order)?.expect(409);
+    order["offer"] = shop.get("/v1/catalogue/postgresql")?.expect(200)["digest"].take();
+    shop.send("POST /v1/orders", &order)?.expect(201);
+
+    desk.send("POST /v1/orders/nein-db/refuse", &json!({"reason": "nein"}))?.expect(200);
+    let repeated = shop.send("POST /v1/orders", &order)?.expect(200);
+    ensure!(repeated["state"] == "refused" && repeated["hint"].to_string().contains("again=true"));
+    ensure!(shop.send("POST /v1/orders?again=true", &order)?.expect(201)["state"] == "waiting");
+
+    shop.send("POST /v1/incidents", &json!({"name": "eilt", "order": "nein-db", "text": "eilt"}))?
+        .expect(201);
+    desk.until("/v1/incidents", "/items/0/name", "eilt")?;
+    desk.send("POST /v1/incidents/eilt/messages", &json!({"text": "morgen", "closes": true}))?
+        .expect(200);
+    let incident = shop.until("/v1/incidents", "/items/0/latest", "morgen")?["items"][0].take();
+    ensure!(incident["closed"] == true && incident["messages"][0]["from"] == "o1", "{incident}");
+
+    // Some platforms send only a context.
+    let broker = |name| Caller::new(port, name, &password(&old)).with("X-Broker-API-Version: 2.17");
+    let service = broker("shop").get("/v2/catalog")?.expect(200)["services"][0].take();
+    let body = json!({"service_id": service["id"], "plan_id": service["plans"][0]["id"], "context": {"platform": "kubernetes"}});
+    broker("shop").send("PUT /v2/service_instances/1?accepts_incomplete=true", &body)?.expect(202);
+
+    portal.process.terminate(PATIENCE)?;
+    config["clients"] = json!({"platform": client});
+    let portal = Portal::start(&federation.cli, &config)?;
+    let delete = "DELETE /v2/service_instances/1?accepts_incomplete=true&service_id=a&plan_id=b";
+    ensure!(
+        broker("platform")
+            .send(delete, &json!({}))?
+            .expect(409)
+            .to_string()
+            .contains("formerNames")
+    );
+
+    portal.process.terminate(PATIENCE)?;
+    config["clients"]["platform"]["formerNames"] = json!(["shop"]);
+    let _portal = Portal::start(&federation.cli, &config)?;
+    broker("platform").send(delete, &json!({}))?.expect(202);
     Ok(())
 }

@@ -64,7 +64,7 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     one.enter("#begin button").await.unwrap();
     one.until("#what", reason).await.unwrap();
     assert_eq!(
-        one.run("return document.images.length").await.unwrap(),
+        one.run("return document.querySelectorAll('main img').length").await.unwrap(),
         0,
         "the page interprets another member's text as HTML"
     );
@@ -136,7 +136,7 @@ async fn by_keys_alone(federation: &Federation, browser: &mut Browser, home: &st
     std::fs::write(&odd, RUNS_A_PROGRAM)?;
     browser.fill("#kubeconfig", &odd.display().to_string()).await?;
     browser.enter("#add button").await?;
-    browser.until("#frame-lead", "uses exec").await?;
+    browser.until("#add .refusal", "uses exec").await?;
     // The form keeps the name. Secrets must be typed again.
     passphrase(browser).await?;
     browser.enter("#add button").await?;

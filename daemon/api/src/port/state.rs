@@ -21,14 +21,16 @@ const MAX_USER_KEYS: usize = 1_000;
 /// A state of the state machine, as the API reads it.
 pub struct StateReader<D> {
     state: Arc<State>,
+    /// The time by which sign-ins end. The log's time stands still without a quorum.
+    now: Millis,
     distrusts_key: D,
 }
 
 impl<D: Fn(&KeyId) -> bool> StateReader<D> {
     /// `distrusts_key` returns true if a directive has revoked a key, which takes effect before the
     /// log records it.
-    pub fn new(state: Arc<State>, distrusts_key: D) -> Self {
-        Self { state, distrusts_key }
+    pub fn new(state: Arc<State>, now: Millis, distrusts_key: D) -> Self {
+        Self { state, now, distrusts_key }
     }
 }
 
@@ -66,8 +68,9 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
     }
 
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {
-        let key = self.state.key(id).map(|held| held.value.clone())?;
-        let revoked = key.revoked || (self.distrusts_key)(id);
+        let key = self.state.author_key(id, self.now)?.into_owned();
+        let revoked =
+            key.revoked || [*id, self.state.lender_of(id)].iter().any(&self.distrusts_key);
         Some(RegisteredKey { revoked, ..key })
     }
 

@@ -56,7 +56,12 @@ pub async fn issue<F: Federation>(
         json(&headers, body, MAX_BODY, service.settings.body_timeout).await?;
     let _place = service.gate.login()?;
     // A stale read is enough: a site without a quorum must not lock its own users out.
-    let reading = service.read(Consistency::Stale).await?;
+    let mut reading = service.read(Consistency::Stale).await?;
+    // A portal has written a sign-in only a moment before, perhaps at another site.
+    if reading.view.state.key(&request.key).is_none() {
+        reading = service.read(Consistency::Linearizable).await.unwrap_or(reading);
+    }
+
     let order = check(&*service.federation, &*reading.view.state, request)?;
     let issued = service
         .in_time(service.federation.issue_certificate(order))
@@ -97,7 +102,16 @@ fn check<F: Federation>(
         return Err(Refusal::NotAuthorised { author, needed }.into());
     };
 
-    Ok(CertificateOrder { csr: request.csr, name, common_name, owner: key.owner, key: request.key })
+    let sign_in = state.get(Kind::SignIn, &request.key.to_string());
+    let until = sign_in.and_then(|one| verbund_texts::millis_of(one.spec["until"].as_str()?));
+    Ok(CertificateOrder {
+        csr: request.csr,
+        name,
+        common_name,
+        owner: key.owner,
+        key: request.key,
+        until,
+    })
 }
 
 fn clocks_differ(time: u64, now: u64) -> Problem {

@@ -29,6 +29,7 @@ async fn registered_key_gets_a_certificate_for_reading() {
         common_name: "o.u".into(),
         owner: client.user.owner(),
         key: client.user.key_id(),
+        until: None,
     };
     assert_eq!(*client.memory.orders.lock().unwrap(), [order]);
     let caller = verbund_api::Caller::from_certificate(Some(issued.id.parse().unwrap()));

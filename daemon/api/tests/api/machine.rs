@@ -54,7 +54,7 @@ impl Federation for Node {
     async fn read(&self, _: Consistency) -> Result<View, ReadError> {
         let state = Arc::new(self.state.lock().unwrap().clone());
         Ok(View {
-            state: Arc::new(StateReader::new(state, |_: &KeyId| false)),
+            state: Arc::new(StateReader::new(state, 0, |_: &KeyId| false)),
             age: Duration::ZERO,
         })
     }

@@ -237,6 +237,10 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-node-away", node = absence.node.to_string(), until = local(absence.until))
         }
         C::Delete { kind: Kind::NodeAbsence, name } => t!("did-node-back", node = name.as_str()),
+        C::Apply { resource: WrittenResource::SignIn(sign_in) } => {
+            let roles = listed(sign_in.roles.iter().map(word));
+            t!("did-sign-in", subject = sign_in.subject.as_str(), roles = roles)
+        }
         C::Order { name, step } => {
             t!("did-order", order = name.as_str(), step = crate::services::order::step_word(step))
         }

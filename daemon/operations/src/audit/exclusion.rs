@@ -20,7 +20,7 @@ use verbund_texts::{Lang, Localised};
 
 use super::concerned;
 use super::listing::{Author, Recorded};
-use crate::members::exclusion::Unchanged;
+use crate::members::exclusion::{Customers, Unchanged};
 
 /// An exclusion, from its directive to the end of the audit log.
 pub struct Exclusion {
@@ -208,7 +208,9 @@ impl Watcher<'_> {
         let impact = state.impact(&directive.order, record.time);
         let (nodes, sites) =
             (state.nodes().map(|node| &node.value), state.sites().map(|site| &site.value));
-        let unchanged = Unchanged::of(&impact, nodes, sites, state.keys().map(|key| &key.value));
+        let customers = Customers::of(&impact.organisations, state.orders().map(|one| &one.value));
+        let unchanged =
+            Unchanged::of(&impact, nodes, sites, state.keys().map(|key| &key.value), customers);
         let coordinators = &state.federation().value.coordinators;
 
         Some(ReplayedExclusion {

@@ -13,11 +13,13 @@ use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_identity::{Head, SignatureVerifier, key_id};
 use verbund_machine::{AuditRecord, State};
-use verbund_model::resource::{KeyOwner, Millis};
-use verbund_model::{FederationId, KeyId, SiteName};
+use verbund_model::resource::{KeyOwner, Millis, RegisteredKey};
+use verbund_model::view::Kind;
+use verbund_model::{FederationId, KeyId, SiteName, UserId};
 use verbund_texts::{Lang, Localised, t, utc};
 
 use super::{RecordCache, concerned, describe, failure, source};
+use crate::cache::lists::Lists;
 pub use crate::documents::moment::EntrySelector;
 use crate::members::coordinators::called;
 
@@ -117,6 +119,10 @@ pub struct Author {
     /// The name that a coordinator had given itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
+    /// The pseudonym of the person or program that signed in, if the key is that of a sign-in. The
+    /// owner is then the portal's user.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<UserId>,
 }
 
 /// Returns the selected entries of a site's verified audit log, with sentences in `lang`. `cache`
@@ -129,6 +135,31 @@ pub async fn read(
     lang: Lang,
 ) -> Result<Listing, Failure> {
     Ok(cache.read(client, filter.to).await?.listing(filter, lang))
+}
+
+/// The newest entries as one site reports them, without any verification.
+pub struct Unverified(Vec<(Recorded, Localised)>);
+
+impl Unverified {
+    /// Reads them. There is no replayed state, so authors are looked up as they are now, and
+    /// sentences name proposals by their hash.
+    pub async fn read(client: &Client, lists: &impl Lists) -> Result<Self, Failure> {
+        let (genesis, records) = source::newest(client).await?;
+        let state = State::from_genesis(&genesis)?;
+
+        let mut entries: Vec<_> = records.iter().map(|one| Recorded::of(&state, one)).collect();
+        for author in entries.iter_mut().filter_map(|(entry, _)| entry.author.as_mut()) {
+            let key = lists.named::<RegisteredKey>(Kind::Key, &author.key.to_string()).await?;
+            author.owner = key.map(|key| key.owner.clone());
+        }
+        Ok(Self(entries))
+    }
+
+    /// Returns the selected entries, oldest first.
+    #[must_use]
+    pub fn selected(&self, filter: &RecordFilter, lang: Lang) -> Vec<Recorded> {
+        filter.select(&self.0, lang).0
+    }
 }
 
 /// Returns the selected entries of an export.
@@ -182,25 +213,35 @@ impl Listed {
     }
 
     pub(super) fn listing(&self, filter: &RecordFilter, lang: Lang) -> Listing {
-        let (mut items, mut count, mut machines_left_out) = (Vec::new(), 0, 0);
-        for (entry, told) in self.entries.iter().rev().filter(|(entry, _)| filter.fits(entry)) {
-            if entry.routine && !filter.machines && !filter.names_machine_of(entry) {
-                machines_left_out += 1;
-                continue;
-            }
-            if filter.newest.as_ref().is_none_or(|newest| newest.contains(&count)) {
-                let told = if lang == Lang::De { &told.de } else { &told.en };
-                items.push(Recorded { told: told.clone(), ..entry.clone() });
-            }
-            count += 1;
-        }
-        items.reverse();
+        let (items, count, machines_left_out) = filter.select(&self.entries, lang);
         let Report { federation, name, head, signed_by, anchored, .. } = self.report.clone();
         Listing { federation, name, head, signed_by, anchored, items, count, machines_left_out }
     }
 }
 
 impl RecordFilter {
+    /// Returns the selected entries, the number of all that match, and that of those left out.
+    fn select(
+        &self,
+        entries: &[(Recorded, Localised)],
+        lang: Lang,
+    ) -> (Vec<Recorded>, usize, usize) {
+        let (mut items, mut count, mut machines_left_out) = (Vec::new(), 0, 0);
+        for (entry, told) in entries.iter().rev().filter(|(entry, _)| self.fits(entry)) {
+            if entry.routine && !self.machines && !self.names_machine_of(entry) {
+                machines_left_out += 1;
+                continue;
+            }
+            if self.newest.as_ref().is_none_or(|newest| newest.contains(&count)) {
+                let told = if lang == Lang::De { &told.de } else { &told.en };
+                items.push(Recorded { told: told.clone(), ..entry.clone() });
+            }
+            count += 1;
+        }
+        items.reverse();
+        (items, count, machines_left_out)
+    }
+
     fn fits(&self, entry: &Recorded) -> bool {
         let from = |selector: EntrySelector| match selector {
             EntrySelector::Index(index) => entry.index >= index,
@@ -298,7 +339,8 @@ impl Recorded {
 impl Author {
     /// Looks up the owner of a key in a state.
     pub(super) fn of(state: &State, key: KeyId) -> Self {
-        let owner = state.key(&key).map(|held| held.value.owner.clone());
+        let owner = state.author_key(&key, 0).map(|key| key.owner.clone());
+        let subject = state.sign_in(&key).map(|held| held.value.subject.clone());
         let coordinators = &state.federation().value.coordinators.keys;
         let number = match owner {
             Some(KeyOwner::Coordinator) => {
@@ -308,7 +350,7 @@ impl Author {
         };
         let display_name =
             state.coordinator_name(&key).map(|named| named.value.display_name.clone());
-        Self { key, owner, number, display_name }
+        Self { key, owner, number, display_name, subject }
     }
 
     /// Returns true if `name` means this author: a user, a node, a cluster, `coordinator`, or the
@@ -316,18 +358,20 @@ impl Author {
     fn is(&self, name: &str) -> bool {
         // At least four digits are required, because fewer could match a name by chance.
         let key = name.len() >= 4 && self.key.to_string().starts_with(name);
-        key || match &self.owner {
-            Some(KeyOwner::Coordinator) => {
-                name == "coordinator" || self.display_name.as_deref() == Some(name)
+        let subject = self.subject.as_ref().is_some_and(|subject| subject.as_str() == name);
+        key || subject
+            || match &self.owner {
+                Some(KeyOwner::Coordinator) => {
+                    name == "coordinator" || self.display_name.as_deref() == Some(name)
+                }
+                Some(KeyOwner::Invitation) => name == "invitation",
+                Some(KeyOwner::User { organisation, user }) => {
+                    name == user.to_string() || name == format!("{organisation}/{user}")
+                }
+                Some(KeyOwner::Node { node }) => name == node.to_string(),
+                Some(KeyOwner::Agent { cluster }) => name == cluster.as_str(),
+                None => false,
             }
-            Some(KeyOwner::Invitation) => name == "invitation",
-            Some(KeyOwner::User { organisation, user }) => {
-                name == user.to_string() || name == format!("{organisation}/{user}")
-            }
-            Some(KeyOwner::Node { node }) => name == node.to_string(),
-            Some(KeyOwner::Agent { cluster }) => name == cluster.as_str(),
-            None => false,
-        }
     }
 
     /// Returns the organisation for which a user acted.
@@ -347,7 +391,14 @@ impl Author {
                 called(self.display_name.as_deref(), number, &self.key)
             }
             (Some(KeyOwner::Invitation), _) => t!("audit-by-invitation", key = key),
-            (Some(KeyOwner::User { organisation, user }), _) => format!("{organisation}/{user}"),
+            (Some(KeyOwner::User { organisation, user }), _) => match &self.subject {
+                Some(subject) => t!(
+                    "audit-by-sign-in",
+                    user = format!("{organisation}/{user}"),
+                    subject = subject.as_str()
+                ),
+                None => format!("{organisation}/{user}"),
+            },
             (Some(KeyOwner::Node { node }), _) => t!("audit-by-node", node = node.to_string()),
             (Some(KeyOwner::Agent { cluster }), _) => {
                 t!("audit-by-agent", cluster = cluster.to_string())

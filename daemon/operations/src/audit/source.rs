@@ -8,12 +8,15 @@ use std::sync::Arc;
 use http_body_util::BodyExt as _;
 use tempfile::NamedTempFile;
 use tokio::sync::Mutex;
-use verbund_audit::{Bad, Options, Report, verify};
+use verbund_audit::{Bad, Content, Options, Report, verify};
 use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
+use verbund_identity::Head;
 use verbund_keys::AwsVerifier;
 use verbund_keys::files::is_free;
+use verbund_machine::AuditRecord;
+use verbund_model::Hash;
 use verbund_texts::t;
 
 use super::listing::{EntrySelector, Listed};
@@ -165,4 +168,20 @@ async fn continued(client: &Client, cache: &mut Option<Arc<Listed>>) -> Option<A
 /// Reads all entries of an export. Fails with the first error in it.
 pub(super) fn listed(export: File, options: &Options) -> Result<Listed, Bad> {
     Listed::read(BufReader::new(export), options, &AwsVerifier)
+}
+
+/// Returns the genesis and the newest records, without verifying them.
+pub(super) async fn newest(client: &Client) -> Result<(Vec<u8>, Vec<AuditRecord>), Failure> {
+    const RECORDS: u64 = 1_000;
+    let index = client.status().await?.applied.saturating_sub(RECORDS);
+    // Only a verification would need the hashes.
+    let after = Head { index, chain: Hash::default(), state: Hash::default() };
+
+    let (mut export, mut records) = (Vec::new(), Vec::new());
+    copy(client.audit_export_after(&after).await?, &mut export).await?;
+    verbund_audit::each(&export[..], &mut |content| {
+        records.extend(if let Content::Record(record) = content { Some(*record) } else { None });
+        Ok(())
+    })?;
+    Ok((client.genesis().await?, records))
 }

@@ -1,100 +1,26 @@
 //! A copy of resources that a watch keeps up to date, for processes that run for a long time.
 
-use std::any::Any;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use verbund_api::port::Consistency;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, Watched, from_resource, now};
-use verbund_model::catalogue::{MonthlyStatement, Order};
+use verbund_client::{Client, Watched, now};
+use verbund_model::resource::Millis;
 use verbund_model::view::{Change, Kind, Resource};
 
 use crate::cache::lists::{Lists, Typed};
-use crate::services::catalogue::Entry;
+use crate::cache::stored::{CachedResource, Shared};
+use crate::services::catalogue::Card;
 
 /// How often to check that the watched site still answers, and how long to wait after a watch has
 /// failed.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 type Resources = BTreeMap<Kind, BTreeMap<String, CachedResource>>;
-type Shared = Arc<dyn Any + Send + Sync>;
-
-/// A resource and its parsed form.
-struct CachedResource {
-    stored: Stored,
-    typed: OnceLock<Option<Shared>>,
-}
-
-enum Stored {
-    Tree(Arc<Resource>),
-    /// JSON text, which takes much less memory than a tree. Used for kinds with many thousands of
-    /// resources.
-    Text(Box<str>),
-}
-
-impl CachedResource {
-    fn new(resource: Resource) -> Self {
-        fn read<T: Typed>(resource: &Resource) -> Option<Shared> {
-            from_resource::<T>(resource).ok().map(|value| Arc::new(value) as Shared)
-        }
-        let typed = match resource.kind {
-            Kind::CatalogueEntry => read::<Entry>(&resource),
-            Kind::Order => read::<Order>(&resource),
-            Kind::Statement => read::<MonthlyStatement>(&resource),
-            _ => None,
-        };
-        match typed.and_then(|typed| Some((typed, serde_json::to_string(&resource).ok()?))) {
-            Some((typed, text)) => {
-                Self { stored: Stored::Text(text.as_str().into()), typed: Some(typed).into() }
-            }
-            None => Self { stored: Stored::Tree(Arc::new(resource)), typed: OnceLock::new() },
-        }
-    }
-
-    fn resource(&self) -> Option<Arc<Resource>> {
-        match &self.stored {
-            Stored::Tree(resource) => Some(Arc::clone(resource)),
-            Stored::Text(text) => serde_json::from_str(text).ok().map(Arc::new),
-        }
-    }
-
-    /// Returns `None` if this program cannot parse the resource, for example because the federation
-    /// runs a newer release.
-    fn typed<T: Typed>(&self) -> Option<Arc<T>> {
-        let read =
-            || from_resource::<T>(&*self.resource()?).ok().map(|value| Arc::new(value) as Shared);
-        self.typed.get_or_init(read).clone()?.downcast().ok()
-    }
-
-    /// Parses the resource again if it could not be parsed, to return the reason.
-    fn parsed<T: Typed>(&self) -> Result<Arc<T>, Failure> {
-        let again = || {
-            from_resource(
-                &*self
-                    .resource()
-                    .ok_or_else(|| Failure::internal("a stored resource is not JSON"))?,
-            )
-        };
-        self.typed().map_or_else(|| again().map(Arc::new), Ok)
-    }
-
-    /// Returns true if the resource contains a text, which must be in lower case.
-    fn mentions(&self, wanted: &str) -> bool {
-        let says = |text: &str| text.to_lowercase().contains(wanted);
-        match &self.stored {
-            Stored::Tree(one) => {
-                says(&one.metadata.name)
-                    || says(&one.spec.to_string())
-                    || says(&one.status.to_string())
-            }
-            Stored::Text(text) => says(text),
-        }
-    }
-}
 
 /// A result that was computed from resources of these kinds.
 struct Derived {
@@ -204,23 +130,39 @@ impl Mirror {
     }
 
     pub fn one(&self, kind: Kind, name: &str) -> Option<Arc<Resource>> {
-        self.resources.read().get(&kind)?.get(name)?.resource()
+        self.resources.read().get(&kind)?.get(name).map(CachedResource::resource)?
     }
 
     /// Returns a resource, parsed as `T`, the type of its kind.
     pub fn one_typed<T: Typed>(&self, kind: Kind, name: &str) -> Option<Arc<T>> {
-        self.resources.read().get(&kind)?.get(name)?.typed()
+        self.resources.read().get(&kind)?.get(name)?.parsed().ok()
+    }
+
+    /// Returns the version of a resource, and when it last changed.
+    pub fn version(&self, kind: Kind, name: &str) -> Option<(u64, Millis)> {
+        Some(self.resources.read().get(&kind)?.get(name)?.version())
+    }
+
+    /// Returns the cards of all catalogue entries.
+    pub fn cards(&self) -> Vec<Arc<Card>> {
+        let resources = self.resources.read();
+        let all = resources.get(&Kind::CatalogueEntry).into_iter().flat_map(BTreeMap::values);
+        all.filter_map(CachedResource::card).collect()
+    }
+
+    pub fn card(&self, entry: &str) -> Option<Arc<Card>> {
+        self.resources.read().get(&Kind::CatalogueEntry)?.get(entry)?.card()
     }
 
     /// Returns all resources of a kind that can be parsed as `T`, the type of the kind. Those of a
-    /// newer release may be left out.
+    /// newer release may be left out. The sealed parts of orders are empty here, and in all other lists.
     pub fn typed<T: Typed>(&self, kind: Kind) -> Vec<Arc<T>> {
         let resources = self.resources.read();
         resources
             .get(&kind)
             .into_iter()
             .flat_map(BTreeMap::values)
-            .filter_map(CachedResource::typed)
+            .filter_map(|one| one.listed().ok())
             .collect()
     }
 
@@ -229,7 +171,7 @@ impl Mirror {
         let resources = self.resources.read();
         let from = resources.get(&kind).into_iter().flat_map(|all| all.range(prefix.to_owned()..));
         from.take_while(|(name, _)| name.starts_with(prefix))
-            .filter_map(|(_, kept)| kept.typed())
+            .filter_map(|(_, kept)| kept.listed().ok())
             .collect()
     }
 
@@ -327,7 +269,7 @@ impl Lists for Mirror {
             .get(&kind)
             .into_iter()
             .flat_map(BTreeMap::values)
-            .map(CachedResource::parsed)
+            .map(CachedResource::listed)
             .collect()
     }
 
@@ -361,7 +303,8 @@ mod tests {
     use super::*;
 
     fn entry(title: &str) -> Resource {
-        let metadata = json!({"name": "a", "resourceVersion": 1, "created": "", "changed": ""});
+        let at = "2026-11-22T16:04:31.000Z";
+        let metadata = json!({"name": "a", "resourceVersion": 1, "created": at, "changed": at});
         let spec = json!({"organisation": "o", "schemaVersion": 1, "document": {"title": title}});
         from_value(json!({"apiVersion": "verbund.de/v1", "kind": "CatalogueEntry", "metadata": metadata, "spec": spec}))
             .unwrap()
@@ -375,12 +318,8 @@ mod tests {
     }
 
     #[test]
-    fn resource_that_is_stored_as_text_reads_back_whole() {
+    fn packed_resource_reads_back_whole() {
         let mirror = mirror();
-        assert!(matches!(
-            mirror.resources.read()[&Kind::CatalogueEntry]["a"].stored,
-            Stored::Text(_)
-        ));
         assert_eq!(*mirror.one(Kind::CatalogueEntry, "a").unwrap(), entry("Alt"));
         assert_eq!(mirror.mentioning(Kind::CatalogueEntry, "alt"), ["a"]);
     }
@@ -388,7 +327,7 @@ mod tests {
     #[test]
     fn cached_value_is_computed_again_after_its_resources_change() {
         let mirror = mirror();
-        let read = || mirror.typed::<Entry>(Kind::CatalogueEntry)[0].title.clone();
+        let read = || mirror.cards()[0].title.clone();
         let title = || mirror.derived("title".to_owned(), &[Kind::CatalogueEntry], read);
         assert_eq!(*title(), "Alt");
         let event = from_value(

@@ -239,6 +239,9 @@ pub fn requested(
     if kind == Kind::NodeAbsence {
         return Err(t!("apply-use", command = "verbund node away"));
     }
+    if kind == Kind::SignIn {
+        return Err(t!("apply-use", command = "verbund portal"));
+    }
     if kind.written_from().is_some() {
         return written(kind, name, spec)
             .map(|resource| Some(RequestedChange::Commands(vec![Command::Apply { resource }])));

@@ -1,25 +1,30 @@
 //! The entries of the service catalogue: offers that can be ordered, and drafts with a free form.
 
+mod document;
 pub mod facts;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::{CatalogueVersion, Category, Offer, OfferVersion};
+use verbund_machine::{offer_digest, offer_of};
+use verbund_model::catalogue::{CatalogueVersion, Decimal, LifeCycle, Offer, OfferVersion, Unit};
 use verbund_model::id::ResourceKey as _;
-use verbund_model::resource::{CatalogueEntry, Schutzbedarf, Zone};
+use verbund_model::local::Date;
+use verbund_model::resource::{CatalogueEntry, Millis, Network};
 use verbund_model::view::Kind;
-use verbund_model::{CatalogueName, Document, OrgName};
+use verbund_model::{CatalogueName, Hash, OrgName};
 use verbund_texts::t;
 
+pub(crate) use self::document::{checked, stays_draft};
+pub use self::document::{doubts, two_readings};
 use crate::cache::lists::Lists;
-use crate::documents::document;
 use crate::resource;
 
-/// An entry with what lists and searches need of it.
+/// An entry with its offer.
 #[derive(Deserialize)]
 #[serde(from = "CatalogueEntry")]
 pub struct Entry {
@@ -27,17 +32,70 @@ pub struct Entry {
     pub provider: OrgName,
     /// `None` for a draft.
     pub offer: Option<Arc<Offer>>,
+    /// An order names it, so that it binds only to this content.
+    pub digest: Hash,
+}
+
+impl From<CatalogueEntry> for Entry {
+    fn from(entry: CatalogueEntry) -> Self {
+        Self {
+            offer: offer_of(&entry).map(Arc::new),
+            digest: offer_digest(&entry.organisation, &entry.document),
+            name: entry.name,
+            provider: entry.organisation,
+        }
+    }
+}
+
+/// What lists and searches need of an entry. It takes a fraction of the offer's memory.
+pub struct Card {
+    pub name: CatalogueName,
+    pub provider: OrgName,
     pub title: String,
     pub summary: String,
     pub zone: String,
     pub schutzbedarf: String,
     pub category: String,
     /// Name, provider and all values of the document, in lower case.
-    pub words: String,
+    pub words: Box<str>,
+    /// `None` for a draft.
+    pub offered: Option<Offered>,
 }
 
-impl From<CatalogueEntry> for Entry {
-    fn from(entry: CatalogueEntry) -> Self {
+/// The part of a [`Card`] that only offers have.
+pub struct Offered {
+    pub networks: Vec<Network>,
+    /// The lowest monthly price of its plans. A plan without one counts as zero.
+    pub monthly: Decimal,
+    /// Whether the plans have other prices, or different monthly ones.
+    pub costs_more: bool,
+    dates: (Date, Option<Date>, Date),
+}
+
+impl Offered {
+    fn of(offer: &Offer) -> Self {
+        let all = offer.plans.iter().map(|plan| plan.price(Unit::Month).unwrap_or_default());
+        let all: BTreeSet<Decimal> = all.collect();
+        let mut prices = offer.plans.iter().flat_map(|plan| &plan.prices);
+        let has_others = prices
+            .any(|one| one.euros > Decimal::ZERO && Unit::named(&one.unit) != Some(Unit::Month));
+
+        Self {
+            networks: offer.promises.networks.iter().copied().collect(),
+            monthly: all.first().copied().unwrap_or_default(),
+            costs_more: has_others || all.len() > 1,
+            dates: (offer.orderable_from, offer.orderable_until, offer.supported_until),
+        }
+    }
+
+    #[must_use]
+    pub fn life_cycle(&self, now: Millis) -> LifeCycle {
+        LifeCycle::at(self.dates, now)
+    }
+}
+
+impl From<&CatalogueEntry> for Card {
+    fn from(entry: &CatalogueEntry) -> Self {
         let document = entry.document.to_value();
         let text = |names: &[&str]| {
             let mut fields = [&document, &document["promises"]]
@@ -49,10 +107,10 @@ impl From<CatalogueEntry> for Entry {
             found.and_then(|(_, value)| value.as_str()).map(str::to_owned)
         };
 
-        let offer = verbund_machine::offer_of(&entry).map(Arc::new);
+        let offered = offer_of(entry).as_ref().map(Offered::of);
         let mut words = format!("{} {}", entry.name, entry.organisation);
         // All offers have the same field names. In a draft, they are the author's words.
-        add_words(&mut words, &document, offer.is_none());
+        add_words(&mut words, &document, offered.is_none());
 
         Self {
             title: text(&["titel", "title", "name", "bezeichnung"])
@@ -62,10 +120,10 @@ impl From<CatalogueEntry> for Entry {
             zone: text(&["zone"]).unwrap_or_default(),
             schutzbedarf: text(&["schutzbedarf"]).unwrap_or_default(),
             category: text(&["kategorie", "category"]).unwrap_or_default(),
-            words: words.to_lowercase(),
-            offer,
-            name: entry.name,
-            provider: entry.organisation,
+            words: words.to_lowercase().as_str().into(),
+            offered,
+            name: entry.name.clone(),
+            provider: entry.organisation.clone(),
         }
     }
 }
@@ -84,67 +142,38 @@ fn add_words(words: &mut String, value: &Value, with_names: bool) {
     }
 }
 
-/// Returns the document of an offer, with the values that a draft has. The provider fills in the
-/// empty fields.
-#[must_use]
-pub fn outline(draft: Option<&Entry>) -> Value {
-    fn known<T: serde::Serialize>(all: &[T], text: Option<&String>) -> Value {
-        let plain = |word: &str| word.to_lowercase().replace(['_', ' '], "-");
-        let same = |word: &Value| word.as_str().map(plain) == text.map(|text| plain(text));
-        all.iter().map(|one| json!(one)).find(same).unwrap_or_default()
-    }
-
-    let text = |of: fn(&Entry) -> &String| draft.map(of).filter(|text| !text.is_empty());
-    let (zone, schutzbedarf) = (
-        known(Zone::ALL, text(|it| &it.zone)),
-        known(Schutzbedarf::ALL, text(|it| &it.schutzbedarf)),
-    );
-
-    json!({
-        "title": text(|it| &it.title), "summary": text(|it| &it.summary), "category": known(Category::ALL, text(|it| &it.category)),
-        "version": "1", "orderableFrom": null, "supportedUntil": null, "includes": [],
-        "promises": {"zone": zone, "schutzbedarf": schutzbedarf, "confidentiality": null, "stage": null, "networks": []},
-        "protection": null, "dependsOn": [], "subcontractors": [], "licences": [], "exportFormats": [],
-        "documentation": null,
-        "service": {"hours": null, "reactionMinutes": null, "recoveryMinutes": null, "availability": null},
-        "support": {"desk": null, "changes": null},
-        "terms": {"minimumMonths": 0, "noticeDays": 0, "retentionDays": 30},
-        "plans": [{"name": "standard", "summary": null, "approval": "manual", "prices": [{"unit": "month", "euros": null}]}],
-    })
+/// A version of an entry.
+#[derive(Clone)]
+pub struct Published {
+    pub provider: OrgName,
+    pub offer: Arc<Offer>,
+    pub digest: Hash,
 }
 
-/// Checks the form of a document that is meant as an offer. Fails with the path of each mistake.
-pub(crate) fn check_document(schema_version: u32, document: &Document) -> Result<(), String> {
-    if !Offer::is_meant(schema_version, document) {
-        return Ok(());
-    }
-    document::names::read::<Offer>("spec.document", &document.to_value()).map(drop)
-}
-
-/// Returns a warning if an entry has the schema version of offers, but is a draft.
-pub(crate) fn stays_draft(
-    name: &CatalogueName,
-    schema_version: u32,
-    document: &Document,
-) -> Option<String> {
-    let is_draft = schema_version == Offer::SCHEMA && !Offer::is_meant(schema_version, document);
-    is_draft.then(|| t!("catalogue-stays-draft", entry = name.as_str()))
-}
-
-/// Returns the provider and the offer of an entry, in its present version or in the given one.
-/// Fails for a draft.
+/// Like [`published`], without the digest.
 pub async fn offer(
     lists: &impl Lists,
     name: &CatalogueName,
     version: Option<&OfferVersion>,
 ) -> Result<(OrgName, Arc<Offer>), Failure> {
+    published(lists, name, version).await.map(|found| (found.provider, found.offer))
+}
+
+/// Returns the present version of an entry, or the given one. Fails for a draft.
+pub async fn published(
+    lists: &impl Lists,
+    name: &CatalogueName,
+    version: Option<&OfferVersion>,
+) -> Result<Published, Failure> {
     let entry = lists.named::<Entry>(Kind::CatalogueEntry, name.as_str()).await?;
-    let present =
-        entry.as_ref().and_then(|entry| Some((entry.provider.clone(), entry.offer.clone()?)));
-    if let Some(present) =
-        present.filter(|(_, offer)| version.is_none_or(|version| *version == offer.version))
+    if let Some(Entry { provider, offer: Some(offer), digest, .. }) = entry.as_deref()
+        && version.is_none_or(|version| *version == offer.version)
     {
-        return Ok(present);
+        return Ok(Published {
+            provider: provider.clone(),
+            offer: Arc::clone(offer),
+            digest: *digest,
+        });
     }
 
     let Some(version) = version else {
@@ -161,8 +190,11 @@ pub async fn offer(
 
     let key = (name.clone(), version.clone()).text();
     let earlier = lists.named::<CatalogueVersion>(Kind::CatalogueVersion, &key).await?;
-    let earlier = earlier
-        .and_then(|old| Some((old.organisation.clone(), Arc::new(Offer::read(&old.document)?))));
+    let earlier = earlier.and_then(|old| {
+        let digest = offer_digest(&old.organisation, &old.document);
+        let offer = Arc::new(Offer::read(&old.document)?);
+        Some(Published { provider: old.organisation.clone(), offer, digest })
+    });
     earlier.ok_or_else(|| resource::none(Kind::CatalogueVersion, &key))
 }
 

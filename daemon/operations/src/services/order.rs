@@ -7,6 +7,7 @@
 //! | approve, refuse | provider | [`Found::approve`], [`Found::decline`] |
 //! | provide, stop, clear | provider | [`Due::of`] says what is next, and [`fulfil`] does it |
 //! | withdraw, give notice, release the data | either | [`ending`] |
+//! | write about an incident | either | [`history`] |
 //! | report usage | provider | [`report_usage`] |
 //!
 //! Command line, web interface and portal all call these. The log then decides, in
@@ -15,6 +16,7 @@
 //! - `command/order.rs`: `placed` checks a new order. `after` is the table of the steps that each
 //!   state allows. `ending` computes the notice period.
 //! - `command/order/ties.rs`: the order's workload, and parties that are excluded.
+//! - `command/order/history.rs` and `rollback.rs`: what is recorded, and what a refused change undoes.
 //! - `command/order/meter.rs`: usage and monthly statements.
 //! - `authority.rs`: the role that a step needs.
 //!
@@ -24,6 +26,7 @@ pub mod customer;
 pub mod delivery;
 pub mod ending;
 pub mod fulfil;
+pub mod history;
 mod jobs;
 pub mod key;
 pub mod request;
@@ -32,24 +35,23 @@ pub mod serve;
 pub mod statement;
 mod transfer;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource, now};
 use verbund_identity::Precondition;
-use verbund_model::catalogue::{
-    Decimal, OfferVersion, Order, OrderName, OrderState, OrderStep, SealedPart,
-};
+use verbund_model::catalogue::{Decimal, Order, OrderName, OrderState, OrderStep};
 use verbund_model::local::Month;
 use verbund_model::resource::{Incident, Millis, OrganisationKey};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, OrgName, PlanName, UnitName};
-use verbund_texts::{listed, t, utc};
+use verbund_model::{Accepted, Command, OrgName, UnitName};
+use verbund_texts::{listed, millis_of, t, utc};
 
 use crate::cache::lists::Lists;
 use crate::resource;
 use crate::status::Waits;
+use crate::workloads::ticket;
 
 /// A service needs a restore drill within this time (DVS-014).
 const DRILL_INTERVAL: Millis = 365 * 24 * 60 * 60 * 1000;
@@ -113,13 +115,6 @@ impl Found {
     }
 }
 
-/// Returns the version, plan and request that the customer asked for last.
-#[must_use]
-pub fn latest(order: &Order) -> (&OfferVersion, &PlanName, &SealedPart) {
-    let present = (&order.version, &order.plan, &order.request);
-    order.wanted.as_ref().map_or(present, |wanted| (&wanted.version, &wanted.plan, &wanted.request))
-}
-
 #[must_use]
 pub fn state_word(state: OrderState) -> String {
     match state {
@@ -175,6 +170,9 @@ pub fn step_word(step: &OrderStep) -> String {
         }
         OrderStep::Exported { .. } => t!("order-step-exported"),
         OrderStep::Drilled { .. } => t!("order-step-drilled"),
+        OrderStep::Report(message) | OrderStep::Reply(message) => {
+            t!("order-step-message", incident = message.incident.as_str())
+        }
     }
 }
 
@@ -274,8 +272,8 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
         .await?;
 
     let waits = all.iter().filter_map(|(&due, orders)| {
-        let oldest = orders.iter().min_by_key(|order| order.since)?;
-        let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
+        let (since, oldest) = orders.iter().min_by_key(|(since, _)| since)?;
+        let names = listed(orders.iter().take(NAMED).map(|(_, order)| &order.name))
             + if orders.len() > NAMED { ", …" } else { "" };
         let (text, command) =
             (format!("{} ({names})", due.text(orders.len())), due.command(oldest));
@@ -283,7 +281,7 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
             due,
             Waits {
                 name: oldest.name.to_string(),
-                since: utc(oldest.since),
+                since: utc(*since),
                 text,
                 command,
                 mine: true,
@@ -294,25 +292,28 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     Ok(waits.collect())
 }
 
-/// Returns the orders for which a provider has work, by its kind.
+/// Returns the orders for which a provider has work, by its kind. Each has the time since which it
+/// waits.
 async fn work_of(
     lists: &impl Lists,
     own: &OrgName,
-) -> Result<BTreeMap<Due, Vec<Arc<Order>>>, Failure> {
+) -> Result<BTreeMap<Due, Vec<(Millis, Arc<Order>)>>, Failure> {
     let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
-    let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
-    let troubled: BTreeSet<&OrderName> =
-        incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
+    let mut troubled = BTreeMap::<OrderName, Millis>::new();
+    for resource in lists.all(Kind::Incident).await?.iter().filter(|one| ticket::is_open(one)) {
+        let opened = millis_of(&resource.metadata.created).unwrap_or(now);
+        let first = troubled.entry(from_resource::<Incident>(resource)?.workload).or_insert(opened);
+        *first = opened.min(*first);
+    }
 
     let selector = format!("status.provider={own},status.state!=closed");
     for order in
         lists.selected(Kind::Order, &selector, |order: &Order| order.provider == *own).await?
     {
-        for due in Due::of(&order, now)
-            .into_iter()
-            .chain(troubled.contains(&order.name).then_some(Due::Incident))
-        {
-            all.entry(due).or_default().push(Arc::clone(&order));
+        let step = Due::of(&order, now).map(|due| (due, order.since));
+        let incident = troubled.get(&order.name).map(|opened| (Due::Incident, *opened));
+        for (due, since) in step.into_iter().chain(incident) {
+            all.entry(due).or_default().push((since, Arc::clone(&order)));
         }
     }
     Ok(all)

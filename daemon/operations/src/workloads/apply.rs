@@ -564,8 +564,8 @@ fn command(
             let spec: CatalogueSpec = read(spec)?;
             let organisation = spec.organisation.or_else(|| organisation.cloned());
             let organisation = organisation.ok_or_else(|| t!("apply-no-organisation"))?;
-            let (schema_version, document) = (spec.schema_version, spec.document);
-            catalogue::check_document(schema_version, &document)?;
+            let schema_version = spec.schema_version;
+            let document = catalogue::checked(schema_version, spec.document)?;
             Ok(Command::ApplyCatalogueEntry {
                 name: named(name)?,
                 organisation,

@@ -10,8 +10,8 @@ use verbund_model::{CatalogueName, TicketName};
 
 use super::lists::CSV;
 use super::wire::{
-    CloseQuery, ListQuery, NewOrder, NewTicket, Order, OrderPatch, Page, Provided, Reason, Service,
-    Statement, StepQuery, Ticket, Usage,
+    CloseQuery, ListQuery, NewMessage, NewOrder, NewTicket, Order, OrderPatch, Page, PlaceQuery,
+    Provided, Reason, Service, Statement, StepQuery, Ticket, Usage,
 };
 
 pub static DOCUMENT: LazyLock<Value> = LazyLock::new(document);
@@ -60,6 +60,7 @@ fn orders(to: &mut Description) {
     let summary = "Lists the client's orders, without their sealed parts.";
     list::<Order>(to.get("/v1/orders", "listOrders", "orders", summary)).without("month").end();
     creating::<NewOrder, Order>(to.post("/v1/orders", "placeOrder", "orders", "Places an order."))
+        .query::<PlaceQuery>()
         .end();
 
     to.get(
@@ -181,6 +182,14 @@ fn describe(to: &mut Description) {
         .end();
     }
 
+    let summary =
+        "Sends a message about an incident of an order. Only customer and provider can read it.";
+    writing(to.post("/v1/incidents/{name}/messages", "sendMessage", "tickets", summary))
+        .path::<TicketName>("name", "Name of the incident.")
+        .body::<NewMessage>()
+        .answers::<Ticket>(200, "The incident with its messages.", INDEX)
+        .end();
+
     to.get("/v1/openapi.json", "getDescription", "catalogue", "Returns this description.")
         .problems(READING)
         .answers_as((200, "The description."), "application/json", json!({"type": "object"}), &[])
@@ -210,11 +219,14 @@ fn document() -> Value {
 
     let items = document["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
     for operation in items.filter_map(Value::as_object_mut).flat_map(|item| item.values_mut()) {
-        operation["security"] = json!([{"client": []}]);
+        operation["security"] = json!([{"client": []}, {"token": []}]);
     }
 
     let components = &mut document["components"];
-    components["securitySchemes"] = json!({"client": {"type": "http", "scheme": "basic"}});
+    components["securitySchemes"] = json!({
+        "client": {"type": "http", "scheme": "basic"},
+        "token": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT"},
+    });
     for (part, kept) in [
         ("headers", &["Verbund-Index", "Verbund-Request"][..]),
         ("parameters", &["AcceptLanguage"]),

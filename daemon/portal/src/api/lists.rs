@@ -9,6 +9,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{escape, from_resource, now};
 use verbund_model::CatalogueName;
 use verbund_model::catalogue::MonthlyStatement;
+use verbund_model::resource::{SignIn, UserRole};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::services::catalogue::facts::FactSources;
@@ -37,6 +38,15 @@ impl Listed {
         let bad = |problem| Err(Failure::new(problem).of_kind(ProblemKind::BadQuery));
         if !(1..=MAX_PAGE).contains(&limit) {
             return bad(t!("problem-query-limit", max = MAX_PAGE));
+        }
+
+        match (kind, query.role) {
+            (Kind::CatalogueEntry, _) => {}
+            (Kind::Order | Kind::Statement, Some(Party::Provider)) => {
+                call.needs(&[UserRole::CloudServiceAnbieter])?
+            }
+            (Kind::Order | Kind::Statement, _) => call.needs(&[UserRole::CloudServiceKunde])?,
+            _ => call.needs(&SignIn::ROLES)?,
         }
 
         let own = &call.caller.organisation;
@@ -75,13 +85,18 @@ impl Listed {
 fn shown(call: &Call, known: &FactSources, entry: Entry) -> Option<Service> {
     let offer =
         entry.offer.as_deref().filter(|offer| call.shows(offer) && known.is_offered(&entry))?;
-    Some(Service { facts: known.of(&entry, offer), offer: offer.clone(), name: entry.name })
+    Some(Service {
+        facts: known.of(&entry, offer),
+        offer: offer.clone(),
+        digest: entry.digest,
+        name: entry.name,
+    })
 }
 
 pub async fn services(call: Arc<Call>) -> Result<Reply, Failure> {
     let (listed, known) = (
         Listed::read(&call, Kind::CatalogueEntry).await?,
-        FactSources::read(&call.portal.mirror, None).await?,
+        FactSources::read(&*call.portal.mirror, None).await?,
     );
     let entries = listed.resources.iter().map(from_resource).collect::<Result<Vec<Entry>, _>>()?;
     Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(&call, &known, entry)).collect()))
@@ -91,7 +106,7 @@ pub async fn service(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: CatalogueName = call.name()?;
     let read =
         call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
-    let known = FactSources::read(&call.portal.mirror, Some(&name)).await?;
+    let known = FactSources::read(&*call.portal.mirror, Some(&name)).await?;
     let service = shown(&call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
     Ok(Reply::json(StatusCode::OK, &service).at(read.index))
 }
@@ -118,7 +133,22 @@ pub async fn statements(call: Arc<Call>) -> Result<Reply, Failure> {
     if !call.header("accept").contains(CSV) {
         return Ok(listed.reply(all.into_iter().map(Statement::from).collect()));
     }
-    let csv = focus::csv(&call.portal.mirror, &all).await?;
+
+    let mirror = &*call.portal.mirror;
+    let orders = all.iter().filter_map(|one| mirror.one_typed(Kind::Order, one.order.as_str()));
+    let requests = match call.caller.keys().await? {
+        Some(keys) => {
+            statement::requests(
+                &keys,
+                orders
+                    .filter(|order| call.is_party(order))
+                    .inspect(|order| call.note_opened(order.name.as_str())),
+            )
+            .await
+        }
+        None => statement::Requests::new(),
+    };
+    let csv = focus::csv(mirror, &all, &requests).await?;
     let reply =
         Reply::bytes(StatusCode::OK, &format!("{CSV}; charset=utf-8"), csv).at(listed.index);
     let Some(next) = listed.next else { return Ok(reply) };

@@ -3,28 +3,32 @@
 use std::sync::Arc;
 
 use http::StatusCode;
+use serde_json::Value;
 use verbund_api::ProblemKind;
+use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::{OrderName, OrderStep};
+use verbund_model::resource::UserRole;
 use verbund_model::view::Kind;
 use verbund_operations::action::Loss;
+use verbund_operations::services::catalogue::two_readings;
 use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Patch, Placing};
 use verbund_operations::services::order::ending::{self, Request};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::{Found, fulfil};
 use verbund_texts::t;
 
-use super::wire::{NewOrder, Order, OrderPatch, Provided, Reason, StepQuery, Usage};
+use super::wire::{
+    Flag, NewOrder, Order, OrderPatch, PlaceQuery, Provided, Reason, StepQuery, Usage,
+};
 use crate::exchange::{Call, Reply, not_found};
 
 /// Reads an order of which the client's organisation is a party, with the index of the state.
 async fn own(call: &Call, name: &OrderName) -> Result<(Found, u64), Failure> {
     let read = call.client().get(Kind::Order, name.as_str()).await?.ok_or_else(not_found)?;
     let found = Found::of(&read.value)?;
-    let is_party =
-        [&found.order.customer, &found.order.provider].contains(&&call.caller.organisation);
-    let is_shown =
-        is_party && call.shows_version(&found.order.entry, Some(&found.order.version)).await;
+    let is_shown = call.is_party(&found.order)
+        && call.shows_version(&found.order.entry, Some(&found.order.version)).await;
     if is_shown { Ok((found, read.index)) } else { Err(not_found()) }
 }
 
@@ -34,23 +38,27 @@ pub async fn get(call: Arc<Call>) -> Result<Reply, Failure> {
 
 async fn show(call: &Call, name: &OrderName, status: StatusCode) -> Result<Reply, Failure> {
     let ((found, index), keys) = (own(call, name).await?, call.caller.keys().await?);
+    keys.iter().for_each(|_| call.note_opened(name.as_str()));
     Ok(Reply::json(status, &Order::of(found, keys.as_ref())).at(index))
 }
 
 /// Repeating a request changes nothing, even after the order has ended. So a client may retry
-/// safely.
+/// safely, unless it asks to order again.
 pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
-    let NewOrder { name, customer, entry, version, plan, consent, request } = call.json()?;
+    call.needs(&[UserRole::CloudServiceKunde])?;
+    let is_again = call.query::<PlaceQuery>()?.again == Some(Flag::True);
+    let NewOrder { name, customer, entry, version, offer, plan, consent, request } = call.json()?;
     let (client, spec) =
-        (call.client(), OrderSpec { customer, entry, version, plan, consent, request });
+        (call.client(), OrderSpec { customer, entry, version, offer, plan, consent, request });
     if !call.shows_version(&spec.entry, spec.version.as_ref()).await {
         return Err(not_found());
     }
 
     let keys = OrderKeys::open(client).await?;
-    let there = match spec.place(client, &keys, &name, IfAbandoned::Keep).await.map_err(hidden)? {
+    let abandoned = if is_again { IfAbandoned::PlaceAgain } else { IfAbandoned::Keep };
+    let there = match spec.place(client, &keys, &name, abandoned).await.map_err(hidden)? {
         Placing::Exists(order) => *order,
-        Placing::New(step) => match client.write_if(*step).await {
+        Placing::New(step) => match call.writer().await?.write_if(*step).await {
             Ok(_) => return show(&call, &name, StatusCode::CREATED).await,
             // The same request may have arrived twice at once.
             Err(failure) if failure.kind() == Some(ProblemKind::AlreadyExists) => {
@@ -62,6 +70,9 @@ pub async fn place(call: Arc<Call>) -> Result<Reply, Failure> {
 
     if spec.is_that_of(&there, &keys) {
         return show(&call, &name, StatusCode::OK).await;
+    }
+    if there.state.is_abandoned() && there.customer == keys.organisation {
+        return Err(Failure::new(t!("portal-order-again")).of_kind(ProblemKind::AlreadyExists));
     }
     Err(name_taken(&name))
 }
@@ -84,16 +95,17 @@ async fn seen(call: &Call, name: &OrderName) -> Result<Found, Failure> {
 
 pub async fn change(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: &OrderName = &call.name()?;
-    let OrderPatch { version, plan, consent, request } = call.json()?;
+    let OrderPatch { version, offer, plan, consent, request } = call.json()?;
     let (found, keys) = (seen(&call, name).await?, OrderKeys::open(call.client()).await?);
 
-    let spec = OrderSpec::patched(&found.order, &keys, Patch { version, plan, consent, request })?;
+    let spec =
+        OrderSpec::patched(&found.order, &keys, Patch { version, offer, plan, consent, request })?;
     if !call.shows_version(&spec.entry, spec.version.as_ref()).await {
         return Err(not_found());
     }
 
     if let Some(step) = spec.step(call.client(), &keys, name, Some(&found)).await.map_err(hidden)? {
-        call.client().write_if(step).await?;
+        call.writer().await?.write_if(step).await?;
     }
     show(&call, name, StatusCode::OK).await
 }
@@ -111,11 +123,14 @@ pub const STEPS: [(&str, ReadStep); 8] = [
     ("stopped", |_| Ok(OrderStep::Stopped {})),
     ("cleared", |_| Ok(OrderStep::Cleared {})),
     ("usage", |call| {
-        call.json().map(|Usage { unit, quantity, month }| OrderStep::Usage {
-            unit,
-            quantity,
-            month,
-        })
+        let Usage { unit, quantity, month } = call.json()?;
+        if let Some(doubt) = call.json::<Value>()?["quantity"]
+            .as_str()
+            .and_then(|typed| two_readings("quantity", typed))
+        {
+            tracing::warn!(client = call.caller.name, request = call.id, "{doubt}");
+        }
+        Ok(OrderStep::Usage { unit, quantity, month })
     }),
 ];
 
@@ -125,26 +140,26 @@ pub async fn step(call: Arc<Call>, read: ReadStep) -> Result<Reply, Failure> {
     let access =
         if matches!(step, OrderStep::Provided {}) { call.json::<Provided>()?.access } else { None };
 
-    let (client, mut found) = (call.client(), seen(&call, name).await?);
+    let (mut found, client) = (seen(&call, name).await?, &call.writer().await?);
     match step {
         OrderStep::Approve {} => client.write_if(found.approve()).await.map(drop)?,
         OrderStep::Refuse { reason } => client.write_if(found.decline(reason)).await.map(drop)?,
         OrderStep::Provided {} => {
             fulfil::provided(client, &mut found, access.as_ref()).await.map(drop)?
         }
-        OrderStep::End {} => end(&call, &found, Request::End).await?,
+        OrderStep::End {} => end(client, &found, Request::End).await?,
         OrderStep::Terminate { reason } => {
-            end(&call, &found, Request::Terminate { reason }).await?
+            end(client, &found, Request::Terminate { reason }).await?
         }
-        OrderStep::ReleaseData {} => end(&call, &found, Request::ReleaseData).await?,
+        OrderStep::ReleaseData {} => end(client, &found, Request::ReleaseData).await?,
         other => client.write_if(found.step(other)).await.map(drop)?,
     }
     show(&call, name, StatusCode::OK).await
 }
 
 /// Ends an order. A client that calls `release-data` accepts the loss by doing so.
-async fn end(call: &Call, found: &Found, request: Request) -> Result<(), Failure> {
+async fn end(client: &Client, found: &Found, request: Request) -> Result<(), Failure> {
     let preview = ending::preview(&found.order, request)?;
-    ending::submit(call.client(), &preview, Some(found.version), &[Loss::DataLoss]).await?;
+    ending::submit(client, &preview, Some(found.version), &[Loss::DataLoss]).await?;
     Ok(())
 }

@@ -15,10 +15,11 @@ use verbund_model::view::{Kind, Resource};
 use verbund_model::{CatalogueName, Hash, OrgName, PlanName, SiteName, TicketName, UnitName};
 use verbund_operations::services::catalogue::facts::Facts;
 use verbund_operations::services::order::Found;
+use verbund_operations::services::order::history::{self, MAX_MESSAGE};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::request::OrderRequest;
 use verbund_operations::services::order::sealed::Access;
-use verbund_texts::utc;
+use verbund_texts::{t, utc};
 
 pub const MAX_PAGE: usize = 500;
 
@@ -70,6 +71,20 @@ pub struct StepQuery {
 }
 
 #[derive(Deserialize, JsonSchema)]
+pub struct PlaceQuery {
+    /// Places an order again that was refused or withdrawn, or has failed.
+    pub again: Option<Flag>,
+}
+
+#[derive(PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(inline)]
+pub enum Flag {
+    True,
+    False,
+}
+
+#[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CloseQuery {
     /// The review of a change. An emergency change needs one.
@@ -81,6 +96,8 @@ pub struct CloseQuery {
 pub struct Service {
     pub name: CatalogueName,
     pub offer: Offer,
+    /// Changes with every change of the offer. An order that names it binds only to this content.
+    pub digest: Hash,
     pub facts: Facts,
 }
 
@@ -107,6 +124,8 @@ pub struct Order {
     until: Option<Time>,
     /// The provider's reason for a refusal, a failure or a notice.
     reason: Option<String>,
+    /// How to order again, if the order was refused or withdrawn, or has failed. Otherwise `null`.
+    hint: Option<String>,
     /// A change that the provider has not made yet.
     wanted: Option<Wanted>,
     /// SHA-256 of the last export's manifest.
@@ -150,6 +169,7 @@ impl Order {
                 approved: wanted.approved,
                 request: open(&wanted.request),
             }),
+            hint: order.state.is_abandoned().then(|| t!("portal-order-again")),
             name: order.name,
             state: order.state,
             entry: order.entry,
@@ -179,6 +199,8 @@ pub struct NewOrder {
     pub entry: CatalogueName,
     /// The version that the customer has seen. Without it, the present one.
     pub version: Option<OfferVersion>,
+    /// The `digest` of the service that the customer has seen. Without it, the offer as it is now.
+    pub offer: Option<Hash>,
     pub plan: PlanName,
     /// Sites that may process the customer's data. Empty for all sites.
     #[serde(default)]
@@ -194,6 +216,8 @@ pub struct NewOrder {
 pub struct OrderPatch {
     /// The order's version, or the present one of its entry.
     pub version: Option<OfferVersion>,
+    /// The `digest` of the service that the customer has seen. Without it, the offer as it is now.
+    pub offer: Option<Hash>,
     /// Name of the plan.
     pub plan: Option<PlanName>,
     /// Sites that may process the customer's data. Empty for all sites.
@@ -254,8 +278,8 @@ pub struct Statement {
     planned_downtime_millis: u64,
     /// All other milliseconds without a ready copy.
     downtime_millis: u64,
-    /// Milliseconds that were not measured, because the federation had no quorum. They do not count
-    /// as available.
+    /// Milliseconds that were not measured, because the federation had no quorum or no report of the
+    /// service. They do not count as available.
     unmeasured_millis: u64,
 }
 
@@ -318,10 +342,39 @@ pub struct NewTicket {
     pub text: String,
 }
 
+/// A message about an incident of an order. Only customer and provider can read it.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewMessage {
+    #[schemars(length(min = 1, max = MAX_MESSAGE))]
+    pub text: String,
+    /// Whether the incident is resolved. A message without it opens a resolved incident again.
+    #[serde(default)]
+    pub closes: bool,
+}
+
+/// A message about an incident of an order.
+#[derive(Serialize, JsonSchema)]
+pub struct Message {
+    /// Name of the organisation that wrote it.
+    from: OrgName,
+    at: Time,
+    /// `null` if the client cannot open it.
+    pub text: Option<String>,
+    /// Whether it reported the incident as resolved.
+    closes: bool,
+}
+
+impl From<history::Message<'_>> for Message {
+    fn from(history::Message { event, text, closes, .. }: history::Message<'_>) -> Self {
+        Self { from: event.organisation.clone(), at: Time(utc(event.at)), text, closes }
+    }
+}
+
 /// An incident or a change.
 #[derive(Serialize, JsonSchema)]
 pub struct Ticket {
-    name: TicketName,
+    pub name: TicketName,
     /// Name of the order or workload.
     pub order: OrderName,
     /// Name of the organisation that must act.
@@ -334,6 +387,10 @@ pub struct Ticket {
     created: Time,
     /// Its number in the client's ticket system. `null` if none is known.
     pub reference: Option<String>,
+    /// The sealed conversation about an incident, the oldest message first.
+    pub messages: Vec<Message>,
+    /// The text of the newest message, or else `text`. It is meant for templates.
+    pub latest: String,
 }
 
 impl Ticket {
@@ -351,6 +408,8 @@ impl Ticket {
             name,
             order,
             organisation,
+            latest: text.clone(),
+            messages: Vec::new(),
             text,
             closed,
             created: Time(resource.metadata.created.clone()),

@@ -1,12 +1,11 @@
 //! Posts one event, signed as Standard Webhooks 1.0 describes. It does not follow redirects.
 
-use std::net::IpAddr;
 use std::time::{Duration, SystemTime};
 
 use aws_lc_rs::hmac;
 use data_encoding::BASE64;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
-use http::{HeaderValue, Request, StatusCode, Uri};
+use http::{HeaderValue, Method, Request, StatusCode};
 use http_body_util::{BodyExt as _, Limited};
 use reqwest::Url;
 use serde_json::Value;
@@ -15,11 +14,12 @@ use verbund_model::resource::Millis;
 use verbund_operations::web::WebClient;
 use verbund_texts::t;
 
-use crate::config::{EventConfig, PortalConfig};
+use crate::config::{EventConfig, PortalConfig, UpdateMethod, safe_url};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum size of an answer from which a reference is read, in bytes.
 const MAX_ANSWER: usize = 1 << 20;
+const REFERENCE: &str = "{reference}";
 
 pub enum Outcome {
     /// With the answer, or `null` if that is not JSON.
@@ -36,14 +36,33 @@ pub enum Outcome {
 pub struct Receiver {
     http: WebClient,
     url: Url,
+    /// The request for a ticket whose number is known.
+    update: Option<(Method, String)>,
     key: Option<hmac::Key>,
     authorization: Option<HeaderValue>,
 }
 
 impl Receiver {
     pub fn new(settings: &EventConfig, config: &PortalConfig) -> Result<Self, Failure> {
-        let url = url(&settings.url)
+        let url = safe_url(&settings.url)
             .ok_or_else(|| Failure::new(t!("portal-url", client = settings.client.as_str())))?;
+        let update = settings.update.as_ref().map(|update| {
+            let method = match update.method {
+                UpdateMethod::Post => Method::POST,
+                UpdateMethod::Put => Method::PUT,
+                UpdateMethod::Patch => Method::PATCH,
+            };
+            // The receiver's answer must not choose the server that gets the credentials.
+            let is_same_server = |number| {
+                ticket_url(&update.url, number).is_some_and(|one| one.origin() == url.origin())
+            };
+            let fits = settings.reference.is_some()
+                && update.url.contains(REFERENCE)
+                && ["1", "2"].into_iter().all(is_same_server);
+            fits.then(|| (method, update.url.clone()))
+                .ok_or_else(|| Failure::new(t!("portal-update-form", place = REFERENCE)))
+        });
+
         let wrong = |path: &std::path::Path, reason: String| {
             Failure::new(t!("file-form", path = path.display().to_string(), reason = reason))
         };
@@ -52,15 +71,22 @@ impl Receiver {
             .as_ref()
             .map(|path| key(&config.text(path)?).ok_or_else(|| wrong(path, t!("portal-key-form"))));
         let authorization = settings.authorization_file.as_ref().map(|path| {
-            HeaderValue::from_str(config.text(path)?.trim())
+            HeaderValue::from_str(header_value(&config.text(path)?))
                 .map_err(|_| wrong(path, t!("portal-authorization-form")))
         });
         if key.is_none() && settings.template.is_none() {
             return Err(Failure::new(t!("portal-unsigned", client = settings.client.as_str())));
         }
 
-        let http = config.web_client()?;
-        Ok(Self { http, url, key: key.transpose()?, authorization: authorization.transpose()? })
+        let http = config.web_client(config.proxy.as_ref())?;
+        let update = update.transpose()?;
+        Ok(Self {
+            http,
+            url,
+            update,
+            key: key.transpose()?,
+            authorization: authorization.transpose()?,
+        })
     }
 
     /// Returns what logs may show of the URL. Its path may contain a secret.
@@ -68,9 +94,23 @@ impl Receiver {
         self.url.host_str().unwrap_or_default()
     }
 
-    pub async fn post(&self, id: &str, media_type: &str, body: &Value) -> Outcome {
+    /// Sends an event. `reference` is the number of its ticket, if that is known.
+    pub async fn post(
+        &self,
+        id: &str,
+        reference: Option<&str>,
+        media_type: &str,
+        body: &Value,
+    ) -> Outcome {
+        let update = self.update.as_ref().zip(reference);
+        let update = update
+            .and_then(|((method, url), number)| Some((method.clone(), ticket_url(url, number)?)));
+        let to = update.unwrap_or_else(|| (Method::POST, self.url.clone()));
+
         let away = |reason| Outcome::Failed { reason, is_away: true, pause: 0 };
-        match tokio::time::timeout(TIMEOUT, self.exchange(id, media_type, body.to_string())).await {
+        match tokio::time::timeout(TIMEOUT, self.exchange(to, id, media_type, body.to_string()))
+            .await
+        {
             Ok(outcome) => outcome.unwrap_or_else(|failure| away(failure.problem().to_owned())),
             Err(_) => away(
                 self.http.explain(&self.url, t!("client-deadline", seconds = TIMEOUT.as_secs())),
@@ -78,9 +118,17 @@ impl Receiver {
         }
     }
 
-    async fn exchange(&self, id: &str, media_type: &str, body: String) -> Result<Outcome, Failure> {
+    async fn exchange(
+        &self,
+        (method, url): (Method, Url),
+        id: &str,
+        media_type: &str,
+        body: String,
+    ) -> Result<Outcome, Failure> {
         let seconds = verbund_client::now() / 1000;
-        let mut request = Request::post(self.url.as_str())
+        let mut request = Request::builder()
+            .method(method)
+            .uri(url.as_str())
             .header(CONTENT_TYPE, media_type)
             .header(USER_AGENT, "verbund-portal");
         request = request.header("webhook-id", id).header("webhook-timestamp", seconds);
@@ -102,7 +150,8 @@ impl Receiver {
                     .unwrap_or_default();
                 Outcome::Delivered(serde_json::from_slice(&answer).unwrap_or_default())
             }
-            StatusCode::GONE => Outcome::Gone,
+            // At the address of a ticket, it is only about that ticket.
+            StatusCode::GONE if url == self.url => Outcome::Gone,
             status => Outcome::Failed {
                 reason: status.to_string(),
                 // A proxy gives these answers for a receiver that is down.
@@ -117,15 +166,16 @@ impl Receiver {
     }
 }
 
-/// Parses a receiver's URL. Events contain credentials, so plain HTTP must stay on this machine.
-fn url(text: &str) -> Option<Url> {
-    let url: Uri = text.parse().ok()?;
-    let host = url.host()?.trim_matches(['[', ']']);
-    let is_local =
-        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    let is_safe =
-        url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
-    (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
+fn ticket_url(pattern: &str, number: &str) -> Option<Url> {
+    let is_dots = number.chars().all(|c| c == '.');
+    safe_url(&pattern.replace(REFERENCE, &verbund_client::escape(number))).filter(|_| !is_dots)
+}
+
+/// Returns the value of the header `Authorization`. People also write the header's name into its file.
+fn header_value(text: &str) -> &str {
+    let named =
+        text.split_once(':').filter(|(name, _)| name.trim().eq_ignore_ascii_case("authorization"));
+    named.map_or(text, |(_, value)| value).trim()
 }
 
 /// Parses a key of 24 to 64 bytes in Base64, with or without the prefix `whsec_`.
@@ -178,7 +228,7 @@ mod tests {
             request[..length].to_vec()
         });
         let Outcome::Failed { reason, .. } =
-            receiver.post("1", "application/json", &json!({})).await
+            receiver.post("1", None, "application/json", &json!({})).await
         else {
             panic!("the event counts as delivered");
         };
@@ -195,7 +245,7 @@ mod tests {
             "http://[::1]:8080/a",
             "http://localhost/",
         ] {
-            assert!(url(good).is_some(), "{good}");
+            assert!(safe_url(good).is_some(), "{good}");
         }
         for bad in [
             "http://shop.example/",
@@ -204,8 +254,24 @@ mod tests {
             "shop.example",
             "https://a:b@shop.example/",
         ] {
-            assert!(url(bad).is_none(), "{bad}");
+            assert!(safe_url(bad).is_none(), "{bad}");
         }
+    }
+
+    #[test]
+    fn name_of_the_header_is_not_sent_twice() {
+        for text in ["Bearer a:b\n", "Authorization: Bearer a:b\r\n", "authorization:Bearer a:b"] {
+            assert_eq!(header_value(text), "Bearer a:b");
+        }
+    }
+
+    #[test]
+    fn number_of_a_ticket_stays_one_segment() {
+        let url = |number| {
+            ticket_url("https://desk.example/tickets/{reference}", number).map(String::from)
+        };
+        assert_eq!(url("../a?b").as_deref(), Some("https://desk.example/tickets/..%2Fa%3Fb"));
+        assert_eq!(url(".."), None);
     }
 
     #[test]

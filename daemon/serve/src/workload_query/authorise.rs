@@ -7,6 +7,8 @@
 //! | Auditor, coordinator | no: they are the customer's data | yes |
 //! | all others | no | no |
 //!
+//! A sign-in counts as a Softwarebetreiber of the workloads that it names, and never deletes data.
+//!
 //! Users who may delete a workload, by the same rules as in apply, may also delete what a copy
 //! left, but only where no copy is wanted. Users who may apply a workload may also try it on a
 //! cluster.
@@ -38,7 +40,9 @@ pub fn authorise(
     by: &AskedBy,
     now: Millis,
 ) -> Result<(), Refusal> {
-    let registered = state.key(&by.login.key).map(|key| &key.value);
+    let key = &by.login.key;
+    let registered = state.author_key(key, now);
+    let registered = registered.as_deref();
     let asker =
         proven(state.federation().value.id, registered, &question_bytes(question), by, now)?;
     if let Question::DryRun(asked) = question {
@@ -59,9 +63,7 @@ pub fn authorise(
     };
 
     let sites_of = |home: &OrgName, user: &UserId, role| {
-        state
-            .role_binding(&(home.clone(), user.clone(), role))
-            .map(|binding| binding.value.sites.clone())
+        state.role_of(key, (home, user), role).map(|binding| binding.sites.clone())
     };
     if let Question::Clear(clearing) = question {
         state.authorise_clearing(&by.login.key, workload, now)?;
@@ -75,7 +77,7 @@ pub fn authorise(
 
     let events = matches!(question, Question::Events(_) | Question::Data(_));
     if may(&asker, sites_of, organisation, (&site.organisation, own), events) {
-        return Ok(());
+        return state.check_lent_workload(key, workload);
     }
 
     let author = registered.map_or_else(|| Phrase::Text(String::new()), author);

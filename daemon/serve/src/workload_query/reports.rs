@@ -136,8 +136,8 @@ fn access(
         KeyOwner::Coordinator if only_reads => return Ok(Access::Whole),
         KeyOwner::User { organisation, user } => {
             let sites = |role| {
-                let binding = state.role_binding(&(organisation.clone(), user.clone(), role));
-                binding.map(|binding| &binding.value.sites)
+                let binding = state.role_of(&by.login.key, (&organisation, &user), role);
+                binding.map(|binding| &binding.sites)
             };
             let covers =
                 |role| sites(role).is_some_and(|sites| sites.is_empty() || sites.contains(own));

@@ -81,3 +81,4 @@ page-period-hint = Geben Sie Zeiten an wie 2026-12-15 oder 2026-12-15 14:30. Ein
 page-vouched = Geprüft bis Index { $ends }, signiert von { $sites }
 page-save-sheet = Als Tabelle speichern
 page-act = Art der Handlung, etwa exclude
+audit-by-sign-in = { $user } für { $subject }

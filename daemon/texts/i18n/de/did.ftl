@@ -93,3 +93,4 @@ did-order-key = { $count ->
    *[other] hat den Bestellschlüssel von { $organisation } mit { $count } Schlüsseln geteilt
 }
 did-close-month = hat Monatsabrechnungen abgeschlossen
+did-sign-in = hat { $subject } angemeldet, mit den Rollen: { $roles }

@@ -235,3 +235,6 @@ page-signed-file = { $missing ->
 }
 page-is-excluded = { $who } ist ausgeschlossen
 page-withdrawn = Ihre Unterschrift ist zurückgezogen. Niemand ist ausgeschlossen
+impact-customers = Kunden
+impact-orders = Bestellungen von { $customers }: ohne Anbieter laufen weiter: { $running }; es scheitern: { $failing }
+directive-to-do-customers = Die Kunden informieren. Der Anbieter kennt ihre Zugangsdaten, bis ein neuer Betreiber sie ersetzt ({ $orders })

@@ -162,3 +162,4 @@ manifest-rights = mit Rechten, Quotas, Namespaces oder Tokens zu ändern, könnt
 words-store-lost = in { $dir } fehlt das Log des Knotens { $node }. Ohne sein Log weiß der Knoten nicht, was er bestätigt hat, und darf nicht abstimmen. Ihn entfernen (verbund delete node { $node }) und einen neuen hinzufügen (verbund node add { $site } --data-dir NEUES-VERZEICHNIS --ca-dir { $dir } --config DATEI)
 words-passphrase-short = die Passphrase eines neuen Schlüssels braucht mindestens { $least } Zeichen. Eine kürzere könnte jeder, der die Datei kopiert, durch Probieren finden
 words-other-anchor = der Server hat nicht den Vertrauensanker mit dem Pin { $pin }; es wurde nichts gesendet
+words-not-decimal-at-all = „{ $got }“ ist keine Zahl mit Punkt und bis zu 6 Nachkommastellen. Schreiben Sie sie ohne Tausendertrennzeichen, zum Beispiel 1200.50

@@ -83,7 +83,6 @@ page-record = Prüfprotokoll
 page-coordinators = Koordinatoren
 page-review = Ergebnis der Prüfung
 page-review-hint = Es steht im Prüfprotokoll.
-page-back = Zurück zum Formular
 page-not-chosen = Wählen Sie einen Wert für „{ $field }“.
 page-drills = Bisherige Übungen
 page-menu = Menü
@@ -124,3 +123,17 @@ page-step-returned = { $site } war zurück
 page-not-sure = Sie haben das nicht bestätigt.
 page-provider = Anbieter
 page-all = alle
+may-portal = den Personen, die sich am Portal anmelden, seine anderen Rollen leihen; selbst nichts ändern
+page-parts = Teile dieser Seite
+page-trail = Sie sind hier
+page-copy = Kopieren
+page-copied = Kopiert
+page-zone = Zeitzone:
+page-faults = { $count ->
+    [one] Bitte korrigieren Sie eine Angabe.
+   *[other] Bitte korrigieren Sie { $count } Angaben.
+}
+page-subject-changed = Das hat sich geändert, seit Sie die Seite geöffnet haben. Nichts wurde gesendet; bitte prüfen Sie es noch einmal.
+page-was-is = { $label }: bisher { $was }, jetzt { $is }
+page-search-catalogue = Dienste suchen
+page-credits = Die Schrift ist Noto Sans (© Google, Apache-Lizenz 2.0). Die Symbole stammen von Lucide (© Lucide Contributors, ISC-Lizenz; Teile © Cole Bemis, MIT-Lizenz).

@@ -81,3 +81,4 @@ page-period-hint = Enter times such as 2026-12-15 or 2026-12-15 14:30. An empty 
 page-vouched = Verified up to index { $ends }, as signed by { $sites }
 page-save-sheet = Save as a spreadsheet
 page-act = Kind of action, such as exclude
+audit-by-sign-in = { $user } for { $subject }

@@ -93,3 +93,4 @@ did-order-key = { $count ->
    *[other] shared the order key of { $organisation } with { $count } keys
 }
 did-close-month = closed monthly statements
+did-sign-in = signed { $subject } in, with the roles: { $roles }

@@ -235,3 +235,6 @@ page-signed-file = { $missing ->
 }
 page-is-excluded = { $who } is excluded
 page-withdrawn = Your signature was withdrawn. Nobody is excluded
+impact-customers = Customers
+impact-orders = orders of { $customers }: { $running } continue without a provider, { $failing } fail
+directive-to-do-customers = Inform the customers. The provider knows their access data until a new operator replaces it ({ $orders })

@@ -162,3 +162,4 @@ manifest-rights = with rights to change quotas, namespaces or tokens, the worklo
 words-store-lost = the log of node { $node } is missing in { $dir }. Without it, the node does not know what it has confirmed, and must not vote. Remove the node (verbund delete node { $node }), and add a new one (verbund node add { $site } --data-dir NEW-DIR --ca-dir { $dir } --config FILE)
 words-passphrase-short = the passphrase of a new key needs at least { $least } characters. Anybody with a copy of the file could find a shorter one by trying
 words-other-anchor = the server does not have the trust anchor with the pin { $pin }; nothing was sent
+words-not-decimal-at-all = "{ $got }" is not a number with up to 6 decimals; write it without separators for thousands, for example 1200.50

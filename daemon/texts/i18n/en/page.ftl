@@ -83,7 +83,6 @@ page-record = Audit log
 page-coordinators = Coordinators
 page-review = Result of the review
 page-review-hint = The audit log shows it.
-page-back = Back to the form
 page-not-chosen = Choose a value for "{ $field }".
 page-drills = Past drills
 page-menu = Menu
@@ -124,3 +123,17 @@ page-step-returned = { $site } was back
 page-not-sure = You have not confirmed this.
 page-provider = Provider
 page-all = all
+may-portal = lend its other roles to people who sign in at the portal; change nothing itself
+page-parts = Parts of this page
+page-trail = You are here
+page-copy = Copy
+page-copied = Copied
+page-zone = Time zone:
+page-faults = { $count ->
+    [one] Please correct one field.
+   *[other] Please correct { $count } fields.
+}
+page-subject-changed = This has changed since you opened the page. Nothing was sent; please check it again.
+page-was-is = { $label }: was { $was }, is now { $is }
+page-search-catalogue = Search services
+page-credits = The font is Noto Sans (© Google, Apache License 2.0). The icons are from Lucide (© Lucide Contributors, ISC License; parts © Cole Bemis, MIT License).

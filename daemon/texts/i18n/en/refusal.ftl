@@ -391,3 +391,5 @@ refusal-of-organisation-keys = the key of organisation { $name }
 refusal-of-catalogue-versions = catalogue version { $name }
 refusal-of-orders = order { $name }
 refusal-of-statements = monthly statement { $name }
+refusal-of-sign-ins = sign-in { $name }
+refusal-of-order-events = the event of order { $name }

@@ -4,24 +4,27 @@
 pub mod show;
 
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now, say};
-use verbund_model::UnitName;
-use verbund_model::catalogue::{Decimal, OrderName};
+use verbund_model::catalogue::{Decimal, DecimalError, OrderName};
 use verbund_model::local::Month;
+use verbund_model::{TicketName, UnitName};
 use verbund_operations::action::Loss;
+use verbund_operations::services::catalogue;
 use verbund_operations::services::order::delivery::Delivery;
 use verbund_operations::services::order::ending::{self, Effect, Request};
 use verbund_operations::services::order::fulfil::{self, Progress, Provider};
+use verbund_operations::services::order::history::{self, Draft, Party};
 use verbund_operations::services::order::sealed::Access;
 use verbund_operations::services::order::{self, Due, Found, key};
 use verbund_operations::workloads::apply;
 use verbund_texts::t;
-use verbund_view::{clean_text, offers, orders};
+use verbund_view::{clean_text, orders};
 
 use crate::app::App;
 use crate::cli::Confirm;
@@ -41,11 +44,37 @@ pub enum OrderCommand {
         #[arg(value_name = "UNIT")]
         unit: UnitName,
         #[arg(value_name = "QUANTITY")]
-        quantity: Decimal,
+        quantity: Typed,
         #[arg(long, value_name = "MONTH")]
         month: Option<Month>,
     },
     Terminate(Declining),
+    Message(Message),
+}
+
+/// A quantity, and how it was typed.
+#[derive(Clone)]
+pub struct Typed(Decimal, String);
+
+impl FromStr for Typed {
+    type Err = DecimalError;
+
+    fn from_str(text: &str) -> Result<Self, DecimalError> {
+        Ok(Self(text.parse()?, text.to_owned()))
+    }
+}
+
+/// `order message`
+#[derive(Args)]
+pub struct Message {
+    #[arg(value_name = "ORDER")]
+    pub name: OrderName,
+    #[arg(value_name = "TEXT")]
+    pub text: String,
+    #[arg(long, value_name = "NAME")]
+    pub incident: Option<TicketName>,
+    #[arg(long, requires = "incident")]
+    pub close: bool,
 }
 
 /// `order fulfil`
@@ -81,7 +110,9 @@ pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
     match command {
         OrderCommand::Serve { file } => serve(app, &file).await,
         OrderCommand::Fulfil(options) => fulfil(app, &client, options).await,
-        OrderCommand::Report { name, unit, quantity, month } => {
+        OrderCommand::Message(message) => write_message(app, &client, message).await,
+        OrderCommand::Report { name, unit, quantity: Typed(quantity, typed), month } => {
+            catalogue::two_readings(unit.as_str(), &typed).iter().for_each(|doubt| say(doubt));
             app.change(&client, order::report_usage(&name, unit, quantity, month)).await
         }
         OrderCommand::Terminate(Declining { name, reason, confirm }) => {
@@ -89,6 +120,18 @@ pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
             give_notice(app, &client, &found, Request::Terminate { reason }, confirm.yes).await
         }
     }
+}
+
+async fn write_message(
+    app: &App,
+    client: &Client,
+    Message { name, text, incident, close }: Message,
+) -> Result<Exit, Failure> {
+    let (order, (own, _)) = (Found::read(client, &name).await?.order, key::user(client).await?);
+    let party = if own == order.provider { Party::Provider } else { Party::Customer };
+
+    let draft = Draft { party, incident, text, closes: close };
+    app.change(client, history::write(client, &order, draft).await?.0).await
 }
 
 /// `approve order`
@@ -165,7 +208,7 @@ async fn give_notice(
 ) -> Result<Exit, Failure> {
     let preview = ending::preview(order, request)?;
     if preview.effect == Effect::GivesNotice {
-        say(&offers::periods(ending::terms(client, order).await?));
+        say(&orders::outlook(ending::outlook(client, order, now()).await?).join(" "));
     }
     let question = t!("confirm-end-order", order = order.name.as_str());
     app.confirm(&question, yes || preview.effect == Effect::Nothing)?;
@@ -183,7 +226,7 @@ async fn give_notice(
 
 async fn serve(app: &App, file: &Path) -> Result<Exit, Failure> {
     let (delivery, (name, context)) = (Delivery::read(file)?, app.context()?);
-    let client = app.client_of(&name, context, app.paths()?).with_other_sites().await;
+    let client = app.client_of(&name, context, app.paths()?);
     tokio::select! {
         Err(failure) = Provider { client: &client, delivery: &delivery, tell: &tell }.serve() => Err(failure),
         _ = tokio::signal::ctrl_c() => Ok(Exit::Ok),

@@ -42,6 +42,8 @@ impl CommandContext<'_> {
             return Err(gone(standing, label::<Organisation>(organisation)));
         }
 
+        self.state.check_apart_from_portal(organisation, user, UserRole::Administrator)?;
+
         let owner = (organisation.clone(), user.clone());
         let Some(found) = self.state.find::<User>(&owner) else {
             return self.check_new_user(FIELD, organisation, user, key).map(|_| ());

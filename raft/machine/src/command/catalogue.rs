@@ -3,7 +3,7 @@
 use verbund_model::catalogue::{CatalogueVersion, Offer, OfferVersion};
 use verbund_model::phrase::{self};
 use verbund_model::resource::CatalogueEntry;
-use verbund_model::{Accepted, CatalogueName, Document, OrgName, Refusal};
+use verbund_model::{Accepted, CatalogueName, Document, Hash, OrgName, Refusal};
 
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::format::ORDERS;
@@ -123,6 +123,22 @@ impl State {
         }
     }
 
+    /// Returns the digest of the present or an earlier version of an entry.
+    pub(crate) fn offer_digest(
+        &self,
+        name: &CatalogueName,
+        version: &OfferVersion,
+    ) -> Option<Hash> {
+        match self.catalogue_version(&(name.clone(), version.clone())) {
+            Some(earlier) => {
+                Some(offer_digest(&earlier.value.organisation, &earlier.value.document))
+            }
+            None => self
+                .offered(name)
+                .map(|(entry, _)| offer_digest(&entry.organisation, &entry.document)),
+        }
+    }
+
     /// Returns the offer in an entry that is being applied, or `None` for a draft. Fails if it
     /// breaks a rule.
     fn checked_offer(&self, entry: &CatalogueEntry) -> Result<Option<Offer>, Refusal> {
@@ -158,4 +174,10 @@ impl State {
 pub fn offer_of(entry: &CatalogueEntry) -> Option<Offer> {
     let offer = (entry.schema_version == Offer::SCHEMA).then(|| Offer::read(&entry.document))??;
     super::offer_form::check(&offer).is_ok().then_some(offer)
+}
+
+/// Returns the digest by which an order names exactly the offer that its customer has seen.
+#[must_use]
+pub fn offer_digest(provider: &OrgName, document: &Document) -> Hash {
+    verbund_identity::sha256(format!("{provider}\n{}", document.as_str()).as_bytes())
 }

@@ -163,6 +163,9 @@ impl CommandContext<'_> {
         let changed = Cluster { observation: Some(observation.clone()), ..found.value.clone() };
         self.put(changed);
         self.note_impairment(name, before.as_ref(), observation);
+        if before.is_none_or(|before| before.ready) != observation.ready {
+            self.settle_meters_at(name);
+        }
         Ok(self.changed())
     }
 }

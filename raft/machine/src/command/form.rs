@@ -14,7 +14,7 @@ use crate::limits::{MAX_KINDS, MAX_LIST, MAX_TEXT};
 const SHOWN: usize = 80;
 
 /// Returns the refusal for a field with a text of the wrong form.
-pub(super) fn wrong(field: &str, found: &str, allowed: Phrase) -> Refusal {
+pub(crate) fn wrong(field: &str, found: &str, allowed: Phrase) -> Refusal {
     invalid(field, phrase::wanted(shown(found), allowed))
 }
 

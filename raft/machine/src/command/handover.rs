@@ -82,12 +82,8 @@ impl CommandContext<'_> {
                 return false;
             };
             let KeyOwner::User { organisation: of, user } = &key.value.owner else { return false };
-            let binding = (of.clone(), user.clone(), UserRole::Softwarebetreiber);
-            of == organisation
-                && self
-                    .state
-                    .role_binding(&binding)
-                    .is_some_and(|found| found.value.sites.is_empty())
+            let role = self.state.role_of(&key.value.id, (of, user), UserRole::Softwarebetreiber);
+            of == organisation && role.is_some_and(|role| role.sites.is_empty())
         };
         approvals.iter().find(may_run).copied()
     }

@@ -14,6 +14,7 @@ use verbund_model::{Accepted, ClusterName, OrgName, Refusal, TicketName, Workloa
 use super::form;
 use super::ticket::given_name;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::format::ORDER_HISTORY;
 use crate::limits::{KEPT_TICKETS, MAX_OPEN_REPORTS};
 use crate::object::Object;
 use crate::reason::IncidentReason;
@@ -60,12 +61,7 @@ impl CommandContext<'_> {
         given_name(name)?;
         form::text("reason", reason, true)?;
 
-        let incidents = self.state.index.incidents.of(workload).into_iter();
-        let incidents = incidents
-            .filter_map(|name| self.state.find::<Incident>(&name))
-            .map(|found| &found.value);
-        let open = incidents.filter(|one| !one.resolved && is_reported(one)).count();
-        within(phrase::reports_of_workload, open as u64 + 1, MAX_OPEN_REPORTS)?;
+        self.check_room_for_report(workload)?;
 
         let placement = self.state.find::<Placement>(workload).map(|found| &found.value);
         let serving = placement.and_then(|placement| {
@@ -94,6 +90,47 @@ impl CommandContext<'_> {
             resolved: false,
         });
         Ok(self.changed())
+    }
+
+    fn check_room_for_report(&self, workload: &WorkloadName) -> Result<(), Refusal> {
+        let incidents = self.state.index.incidents.of(workload).into_iter();
+        let incidents = incidents
+            .filter_map(|name| self.state.find::<Incident>(&name))
+            .map(|found| &found.value);
+        let open = incidents.filter(|one| !one.resolved && is_reported(one)).count();
+        within(phrase::reports_of_workload, open as u64 + 1, MAX_OPEN_REPORTS)
+    }
+
+    /// Returns whether an incident is resolved after a message. A message about an outage or a
+    /// vulnerability is only a comment: otherwise a customer could hide these from the operator.
+    pub(super) fn resolved_after_message(
+        &self,
+        incident: &Incident,
+        closes: bool,
+    ) -> Result<bool, Refusal> {
+        if !is_from_person(incident) {
+            return Ok(incident.resolved);
+        }
+        if incident.resolved && !closes {
+            self.check_room_for_report(&incident.workload)?;
+        }
+        Ok(closes)
+    }
+
+    /// Deletes the incidents of a deleted workload. Those that people have reported about an order
+    /// stay with that order.
+    pub(super) fn delete_incidents(&mut self, workload: &WorkloadName) {
+        let order = self.state.order(workload).filter(|_| self.state.format() >= ORDER_HISTORY);
+        let provider = order.map(|held| held.value.provider.clone());
+
+        for name in self.state.index.incidents.of(workload) {
+            let stays = self.state.incident(&name).is_some_and(|held| {
+                is_from_person(&held.value) && Some(&held.value.organisation) == provider.as_ref()
+            });
+            if !stays {
+                self.delete::<Incident>(&name);
+            }
+        }
     }
 
     /// Opens an incident about a vulnerability, unless the workload has an open one. All members
@@ -419,6 +456,11 @@ fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
 /// Returns true if a person or a scanner reported the incident. Then only a person closes it.
 fn is_reported(incident: &Incident) -> bool {
     !incident.name.as_str().starts_with(INCIDENT)
+}
+
+#[must_use]
+pub fn is_from_person(incident: &Incident) -> bool {
+    is_reported(incident) && !incident.name.as_str().starts_with(VULNERABILITY)
 }
 
 fn is_well(observation: &Observation) -> bool {

@@ -1,7 +1,9 @@
 //! Orders: the steps of customers and providers, and the states in which they are possible.
 
 mod gaps;
+mod history;
 mod meter;
+mod rollback;
 mod ties;
 
 use std::collections::BTreeSet;
@@ -10,35 +12,44 @@ use verbund_model::catalogue::{
     Approval, LifeCycle, Offer, OfferVersion, Order, OrderExport, OrderName, OrderState, OrderStep,
     OrderTerms, RestoreDrill, SealedPart, WantedChange,
 };
-use verbund_model::local::months_later;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{CatalogueEntry, Consent, Millis, Site, Workload};
-use verbund_model::{Accepted, CatalogueName, OrgName, PlanName, Refusal, SiteName};
+use verbund_model::{Accepted, CatalogueName, Hash, OrgName, PlanName, Refusal, SiteName};
 
+use self::history::changes_only_consent;
+pub(crate) use self::rollback::BeforeChange;
 pub(super) use self::ties::check_promises;
 use super::form;
 use super::sealing::check_sealed_keys;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::format::ORDER_HISTORY;
 use crate::limits::{MAX_LIST, MAX_ORDERS, MAX_SEALED_PART_BYTES};
 use crate::object::label;
 
-const DAY: Millis = 24 * 60 * 60 * 1000;
-
 impl CommandContext<'_> {
     pub(crate) fn order(&mut self, name: &OrderName, step: &OrderStep) -> Decision {
-        if let OrderStep::Place { customer, entry, version, plan, consent, request } = step {
+        if let OrderStep::Place { customer, entry, version, plan, consent, request, offer } = step {
             let placed = self.placed(name, customer, (entry, version, plan), consent, request)?;
+            self.check_shown(entry, version, *offer)?;
+            self.record_step(&placed, step);
             self.put_order(placed);
-            return Ok(self.changed());
-        }
-        if *step == (OrderStep::End {}) && self.stop_orphaned_workload(name)? {
             return Ok(self.changed());
         }
 
         let found = self.existing::<Order>(name)?;
         let (version, order) = (found.version, found.value.clone());
-        if let OrderStep::Usage { unit, quantity, month } = step {
-            return self.report_usage(&order, unit, *quantity, *month);
+        if *step == (OrderStep::End {}) && self.stop_orphaned_workload(name)? {
+            self.record_step(&order, step);
+            return Ok(self.changed());
+        }
+        match step {
+            OrderStep::Usage { unit, quantity, month } => {
+                return self.report_usage(&order, unit, *quantity, *month);
+            }
+            OrderStep::Report(message) | OrderStep::Reply(message) => {
+                return self.write_message(&order, step, message);
+            }
+            _ => {}
         }
 
         let next = self.after(&order, step)?;
@@ -53,15 +64,37 @@ impl CommandContext<'_> {
                 sites: next.consent.clone(),
             });
         }
-        self.put_order(next);
+        self.record_step(&order, step);
+        let taken_back = self.taken_back(&order, &next);
+        let refused = self.put_order(next).filter(|_| matches!(step, OrderStep::Refuse { .. }));
+        if let Some(before) = refused.or(taken_back) {
+            self.roll_back(before);
+        }
         Ok(self.changed())
     }
 
-    /// Stores an order. Deletes the versions that only its former content needed.
-    fn put_order(&mut self, order: Order) {
+    /// Stores an order. Deletes the versions that only its former content needed. If that ends an
+    /// approved change, returns the workload as it was before.
+    fn put_order(&mut self, order: Order) -> Option<BeforeChange> {
         let before = self.state.order(&order.name).map(|held| held.value.entry.clone());
+        let workload = self.follow_change(&order);
+
         self.put(order);
         before.iter().for_each(|entry| self.forget_versions(entry));
+        workload
+    }
+
+    /// Fails unless a version has the digest that the customer has seen, if the step names one.
+    fn check_shown(
+        &self,
+        entry: &CatalogueName,
+        version: &OfferVersion,
+        shown: Option<Hash>,
+    ) -> Result<(), Refusal> {
+        if shown.is_none() || shown == self.state.offer_digest(entry, version) {
+            return Ok(());
+        }
+        Err(conflict(phrase::offer_has_changed(entry)))
     }
 
     /// Returns the order after a step. Fails if its state does not allow the step.
@@ -75,13 +108,24 @@ impl CommandContext<'_> {
             None => Ok(()),
         };
         let has_workload = self.state.workload(name).is_some();
+        let has_history = self.state.format() >= ORDER_HISTORY;
         let wanted = order.wanted.as_ref().filter(|_| order.serves(now));
         Ok(match (step, order.state, wanted) {
-            (S::Change { version, plan, consent, request }, ..) if order.serves(now) => {
+            (S::Change { consent, .. }, ..)
+                if order.serves(now) && has_history && changes_only_consent(order, step) =>
+            {
+                Order { consent: self.checked_consent(consent)?, ..same }
+            }
+            (S::Change { version, plan, consent, request, offer }, ..) if order.serves(now) => {
                 let wanted = Some(self.wanted(order, version, plan, request)?);
+                self.check_shown(&order.entry, version, *offer)?;
                 Order { wanted, consent: self.checked_consent(consent)?, reason: None, ..same }
             }
             (S::End {}, O::Waiting, _) => self.entering(order, O::Withdrawn, None),
+            // The reason for a refused change would read like one for the notice.
+            (S::End {}, O::Active, _) if has_history => {
+                Order { reason: None, ..self.ending(order) }
+            }
             (S::End {}, O::Providing | O::Active, _) => self.ending(order),
             (S::End {}, O::Ending, _) if order.provider_excluded && !has_workload => {
                 self.ending(order)
@@ -183,11 +227,8 @@ impl CommandContext<'_> {
             return self.entering(order, OrderState::Closed, None);
         }
         let binds = self.is_member(&order.provider) && self.is_member(&order.customer);
-        let until = order.activated.filter(|_| binds).map_or(self.now, |activated| {
-            let terms = self.terms(order);
-            months_later(activated, terms.minimum_months)
-                .max(self.now + u64::from(terms.notice_days) * DAY)
-        });
+        let activated = order.activated.filter(|_| binds);
+        let until = activated.map_or(self.now, |since| self.terms(order).end(since, self.now));
         self.entering(order, OrderState::Ending, Some(until))
     }
 
@@ -197,7 +238,7 @@ impl CommandContext<'_> {
 
     /// Returns how long the data is kept. An order that was never active has none.
     fn retention(&self, order: &Order) -> Millis {
-        order.activated.map_or(0, |_| u64::from(self.terms(order).retention_days) * DAY)
+        order.activated.map_or(0, |_| self.terms(order).retention())
     }
 
     fn is_member(&self, organisation: &OrgName) -> bool {
@@ -307,7 +348,10 @@ impl CommandContext<'_> {
                     }
                 },
             };
-        let approved = approval(&offer, plan)? == Approval::Automatic;
+        let present = self.state.offer(&order.entry, &order.version);
+        let is_bound = self.state.format() >= ORDER_HISTORY
+            && present.is_some_and(|present| present.binds(order, (&offer, plan), self.now));
+        let approved = approval(&offer, plan)? == Approval::Automatic && !is_bound;
         self.check_sealed_part("request", request, [&order.customer, &order.provider])?;
 
         Ok(WantedChange {

@@ -117,8 +117,10 @@ impl CommandContext<'_> {
             return Err(invalid("role", phrase::cannot_give_role(organisation, name)));
         }
 
+        self.state.check_apart_from_portal(organisation, user, role)?;
+
         within(phrase::sites, sites.len() as u64, MAX_BOUND_SITES)?;
-        if role == UserRole::Administrator && !sites.is_empty() {
+        if matches!(role, UserRole::Administrator | UserRole::Portal) && !sites.is_empty() {
             return Err(invalid("sites", phrase::administrator_of_all()));
         }
         for name in sites {
@@ -153,6 +155,10 @@ impl CommandContext<'_> {
         if role == UserRole::Administrator {
             self.keep_an_administrator(organisation, |other, _| other != user)?;
         }
+        if role == UserRole::Portal {
+            self.state.check_lends_nothing(organisation, user)?;
+        }
+
         self.delete::<RoleBinding>(&binding);
         Ok(self.changed())
     }

@@ -2,8 +2,8 @@
 
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, Incident, LicenceVeto,
-    Millis, Mode, Organisation, Placement, SealedSecret, Workload,
+    Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, LicenceVeto, Millis,
+    Mode, Organisation, Placement, SealedSecret, Workload,
 };
 use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -122,9 +122,7 @@ impl CommandContext<'_> {
         for secret in self.state.index.secrets.of(name) {
             self.delete::<SealedSecret>(&(name.clone(), secret));
         }
-        for incident in self.state.index.incidents.of(name) {
-            self.delete::<Incident>(&incident);
-        }
+        self.delete_incidents(name);
         for change in self.state.index.changes.of(name) {
             self.delete::<ChangeTicket>(&change);
         }

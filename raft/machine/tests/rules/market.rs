@@ -146,6 +146,7 @@ impl Market {
             plan: name(plan),
             consent: sites.iter().map(|site| name(site)).collect(),
             request,
+            offer: None,
         }
     }
 
@@ -155,6 +156,7 @@ impl Market {
             plan: name(plan),
             consent: [].into(),
             request: self.sealed(&["kost", "b"]),
+            offer: None,
         }
     }
 

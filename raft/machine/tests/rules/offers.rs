@@ -102,7 +102,15 @@ fn entry_of_an_earlier_release_stays_a_draft() {
             unreachable!()
         };
         market.refused_step(
-            OrderStep::Place { customer, entry: name(draft), version, plan, consent, request },
+            OrderStep::Place {
+                customer,
+                entry: name(draft),
+                version,
+                plan,
+                consent,
+                request,
+                offer: None,
+            },
             "is a draft",
         );
     }

@@ -19,8 +19,13 @@ pub struct Decimal(#[schemars(with = "String")] i64);
 pub struct DecimalError {
     /// The given text, cut to 30 characters.
     pub got: String,
-    /// The number that was probably meant, or any number in the right form.
+    /// The number that was probably meant, or [`DecimalError::ANY`].
     pub example: String,
+}
+
+impl DecimalError {
+    /// The advice if the text does not show which number was meant.
+    pub const ANY: &str = "it like the example 12.50";
 }
 
 impl Decimal {
@@ -57,6 +62,15 @@ impl Decimal {
         Self::from_millionths(
             rounded(self.millionths() * other.millionths(), Self::SCALE * CENT) * CENT,
         )
+    }
+
+    /// Returns both readings of a text such as `1.200` or `1,200`: with decimals, and in thousands.
+    /// `None` if it has at most one.
+    #[must_use]
+    pub fn readings(text: &str) -> Option<[Self; 2]> {
+        let (whole, fraction) = text.split_once([',', '.'])?;
+        let both = [parse(&format!("{whole}.{fraction}"))?, parse(&format!("{whole}{fraction}"))?];
+        groups_thousands(whole, fraction).then_some(both)
     }
 
     /// Formats the number with at least this many decimals.
@@ -104,18 +118,36 @@ fn parse(text: &str) -> Option<Decimal> {
         .map(|millionths| Decimal(sign * millionths))
 }
 
+/// Returns the number behind a text such as `1.200,50 €` or `80,-`, unless it has two readings.
+fn meant(text: &str) -> Option<String> {
+    let text = text.trim_matches(|c: char| c.is_whitespace() || c == '€' || c == '%');
+    let text = text.trim_end_matches("EUR").trim_end().trim_end_matches(['-', '–']);
+    let text = text.trim_end_matches([',', '.']);
+
+    // The last separator comes before the decimals. The other one groups the thousands.
+    let (whole, fraction) = text.rsplit_once([',', '.']).unwrap_or((text, ""));
+    let separator = &text[whole.len()..text.len() - fraction.len()];
+    let is_grouped = !separator.is_empty() && whole.contains(separator);
+    if is_grouped || groups_thousands(whole, fraction) {
+        return None;
+    }
+
+    let point = if fraction.is_empty() { "" } else { "." };
+    let number = format!("{}{point}{fraction}", whole.replace([',', '.'], ""));
+    parse(&number).map(|_| number)
+}
+
+/// Returns true if the separator between these digits could also group thousands.
+fn groups_thousands(whole: &str, fraction: &str) -> bool {
+    (1..=3).contains(&whole.len()) && !whole.starts_with('0') && fraction.len() == 3
+}
+
 impl FromStr for Decimal {
     type Err = DecimalError;
 
     fn from_str(text: &str) -> Result<Self, DecimalError> {
         parse(text).ok_or_else(|| {
-            // In German, points group the thousands and a comma comes before the decimals.
-            let meant = if text.contains(',') {
-                text.replace('.', "").replace(',', ".")
-            } else {
-                String::new()
-            };
-            let example = if parse(&meant).is_some() { meant } else { "12.50".to_owned() };
+            let example = meant(text).unwrap_or_else(|| DecimalError::ANY.to_owned());
             DecimalError {
                 got: text.chars().filter(|c| !c.is_control()).take(30).collect(),
                 example,
@@ -183,9 +215,28 @@ mod tests {
     }
 
     #[test]
-    fn error_suggests_the_number_behind_a_german_one() {
-        for (text, meant) in [("7,25", "7.25"), ("1.200,00", "1200.00"), ("viel", "12.50")] {
-            assert_eq!(text.parse::<Decimal>().unwrap_err().example, meant);
+    fn error_suggests_the_number_that_was_meant() {
+        for (text, meant) in [
+            ("7,25", "7.25"),
+            ("1.200,00", "1200.00"),
+            ("1,200.50", "1200.50"),
+            ("80 €", "80"),
+            ("80,-", "80"),
+            ("0,125 EUR", "0.125"),
+            ("1,200", DecimalError::ANY),
+            ("1.200.000", DecimalError::ANY),
+            ("viel", DecimalError::ANY),
+        ] {
+            assert_eq!(text.parse::<Decimal>().unwrap_err().example, meant, "{text}");
+        }
+    }
+
+    #[test]
+    fn three_decimals_can_be_thousands() {
+        assert_eq!(Decimal::readings("1.200"), Some([number("1.2"), number("1200")]));
+        assert_eq!(Decimal::readings("120,500"), Some([number("120.5"), number("120500")]));
+        for clear in ["0.125", "1.2", "1.2000", "1200.500", "1200", "a.bcd"] {
+            assert_eq!(Decimal::readings(clear), None, "{clear}");
         }
     }
 

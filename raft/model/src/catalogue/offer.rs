@@ -8,10 +8,10 @@ use std::str::FromStr;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, de};
 
-use super::{Decimal, Parameters};
+use super::{Decimal, Order, Parameters, Unit};
 use crate::Document;
 use crate::id::{CatalogueName, OrgName, PlanName, ResourceKey, UnitName, WorkloadName};
-use crate::local::{Date, day_at};
+use crate::local::{Date, day_at, months_later};
 use crate::resource::{
     Confidentiality, EvidenceKind, Millis, Network, Schutzbedarf, Stage, Zone, words,
 };
@@ -93,17 +93,39 @@ impl Offer {
         self.plans.iter().find(|plan| plan.name == *name)
     }
 
+    /// Returns true if a person of the provider must approve that an order of this offer changes to
+    /// a plan of `next`, although that plan needs no approval. Otherwise a customer could escape
+    /// the minimum term through a cheaper plan, or through a version with a shorter term.
+    #[must_use]
+    pub fn binds(&self, order: &Order, (next, plan): (&Self, &PlanName), now: Millis) -> bool {
+        let plans = self.plan(&order.plan).zip(next.plan(plan));
+        let is_same = (&self.version, &order.plan) == (&next.version, plan);
+        let is_upgrade = plans.is_some_and(|(present, next)| next.costs_more_than(present))
+            && next.terms.minimum_months >= self.terms.minimum_months;
+
+        let is_bound = order.activated.is_some_and(|since| now < self.terms.bound_until(since));
+        is_bound && !is_same && !is_upgrade
+    }
+
     #[must_use]
     pub fn life_cycle(&self, now: Millis) -> LifeCycle {
+        LifeCycle::at((self.orderable_from, self.orderable_until, self.supported_until), now)
+    }
+}
+
+impl LifeCycle {
+    /// Returns the phase of a version that can be ordered `from` one day `until` another.
+    #[must_use]
+    pub fn at((from, until, supported): (Date, Option<Date>, Date), now: Millis) -> Self {
         let today = day_at(now);
-        if today > self.supported_until.day() {
-            LifeCycle::Ended
-        } else if self.orderable_until.is_some_and(|last| today > last.day()) {
-            LifeCycle::NoNewOrders
-        } else if today < self.orderable_from.day() {
-            LifeCycle::Announced
+        if today > supported.day() {
+            Self::Ended
+        } else if until.is_some_and(|last| today > last.day()) {
+            Self::NoNewOrders
+        } else if today < from.day() {
+            Self::Announced
         } else {
-            LifeCycle::Orderable
+            Self::Orderable
         }
     }
 }
@@ -198,6 +220,28 @@ pub struct OrderTerms {
     pub retention_days: u16,
 }
 
+impl OrderTerms {
+    const DAY: Millis = 24 * 60 * 60 * 1000;
+
+    /// Returns the end of the minimum term of an order that became active at `activated`.
+    #[must_use]
+    pub fn bound_until(self, activated: Millis) -> Millis {
+        months_later(activated, self.minimum_months)
+    }
+
+    /// Returns when the service of such an order stops if one side gives notice at `now`.
+    #[must_use]
+    pub fn end(self, activated: Millis, now: Millis) -> Millis {
+        self.bound_until(activated).max(now + u64::from(self.notice_days) * Self::DAY)
+    }
+
+    /// Returns how long the data is kept after the service has stopped.
+    #[must_use]
+    pub fn retention(self) -> Millis {
+        u64::from(self.retention_days) * Self::DAY
+    }
+}
+
 /// A variant of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -210,6 +254,24 @@ pub struct ServicePlan {
     pub parameters: Parameters,
     /// Net prices, up to 16.
     pub prices: Vec<Price>,
+}
+
+impl ServicePlan {
+    /// Returns true if its monthly price is higher, and none of the measured units costs less.
+    fn costs_more_than(&self, other: &Self) -> bool {
+        let [own, others] =
+            [self, other].map(|plan| move |unit| plan.price(unit).unwrap_or_default());
+        let mut measured = other.prices.iter().filter_map(|price| Unit::named(&price.unit));
+        own(Unit::Month) > others(Unit::Month)
+            && measured.all(|unit| unit == Unit::Once || own(unit) >= others(unit))
+    }
+
+    /// Returns the price of a unit that the federation measures, if the plan has one.
+    #[must_use]
+    pub fn price(&self, unit: Unit) -> Option<Decimal> {
+        let found = self.prices.iter().find(|price| Unit::named(&price.unit) == Some(unit));
+        found.map(|price| price.euros)
+    }
 }
 
 words! {

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
-use super::{Decimal, OfferVersion, OrderName};
+use super::{Decimal, IncidentMessage, OfferVersion, OrderName};
 use crate::id::{CatalogueName, Hash, OrgName, PlanName, SiteName, UnitName, WorkloadName};
 use crate::local::Month;
 use crate::resource::{Der, Millis, Recipient, words};
@@ -117,6 +117,21 @@ impl Order {
         self.until.is_some_and(|until| until <= now)
     }
 
+    /// Returns the provider's reason if it has refused the customer's last change.
+    #[must_use]
+    pub fn refused_change(&self) -> Option<&str> {
+        self.reason.as_deref().filter(|_| self.state == OrderState::Active)
+    }
+
+    /// Returns the version, plan and request that the customer asked for last.
+    #[must_use]
+    pub fn latest(&self) -> (&OfferVersion, &PlanName, &SealedPart) {
+        let present = (&self.version, &self.plan, &self.request);
+        self.wanted
+            .as_ref()
+            .map_or(present, |wanted| (&wanted.version, &wanted.plan, &wanted.request))
+    }
+
     /// Returns the versions of the entry to which the order refers.
     pub fn versions(&self) -> impl Iterator<Item = &OfferVersion> {
         std::iter::once(&self.version).chain(self.wanted.iter().map(|wanted| &wanted.version))
@@ -187,6 +202,10 @@ pub enum OrderStep {
         consent: BTreeSet<SiteName>,
         /// The parameters and the details of the procurement.
         request: SealedPart,
+        /// Digest of the offer that the customer has seen. The step is refused if the offer differs.
+        #[serde(default, deserialize_with = "some_hash", skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Hash")]
+        offer: Option<Hash>,
     },
     /// The customer asks for another version, plan or request.
     Change {
@@ -196,8 +215,13 @@ pub enum OrderStep {
         plan: PlanName,
         /// Sites that may process the customer's data. They take effect at once.
         consent: BTreeSet<SiteName>,
-        /// The parameters and the details of the procurement.
+        /// The parameters and the details of the procurement. If these bytes, version and plan are
+        /// the customer's last ones, only the sites change, and the provider has nothing to do.
         request: SealedPart,
+        /// Digest of the offer that the customer has seen. The step is refused if the offer differs.
+        #[serde(default, deserialize_with = "some_hash", skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Hash")]
+        offer: Option<Hash>,
     },
     /// The customer withdraws an order that waits, or gives notice.
     End {},
@@ -252,6 +276,15 @@ pub enum OrderStep {
         /// Duration of the drill.
         seconds: u32,
     },
+    /// The customer reports an incident, or adds to it.
+    Report(IncidentMessage),
+    /// The provider announces an incident, or answers.
+    Reply(IncidentMessage),
+}
+
+/// Refuses `null`, as earlier releases do. All replicas must give the same answer.
+fn some_hash<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Hash>, D::Error> {
+    Hash::deserialize(deserializer).map(Some)
 }
 
 impl OrderStep {
@@ -260,7 +293,11 @@ impl OrderStep {
     pub const fn is_customers(&self) -> bool {
         matches!(
             self,
-            Self::Place { .. } | Self::Change { .. } | Self::End {} | Self::ReleaseData {}
+            Self::Place { .. }
+                | Self::Change { .. }
+                | Self::End {}
+                | Self::ReleaseData {}
+                | Self::Report(_)
         )
     }
 }

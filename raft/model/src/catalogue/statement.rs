@@ -40,8 +40,8 @@ pub struct MonthlyStatement {
     pub total: Decimal,
     /// Milliseconds in which the availability was measured.
     pub measured_millis: u64,
-    /// Milliseconds that were not measured, because the federation had no quorum. Absent if there
-    /// were none.
+    /// Milliseconds that were not measured, because the federation had no quorum or an agent did
+    /// not report. Absent if there were none.
     #[serde(default, skip_serializing_if = "stored::is_zero")]
     pub unmeasured_millis: u64,
     /// Milliseconds without a ready copy after a planned change or move.
@@ -117,6 +117,8 @@ words! {
         Up = "up",
         /// No active copy is ready.
         Down = "down",
+        /// A copy was ready, but its agent no longer reports.
+        Unknown = "unknown",
     }
 }
 
@@ -199,7 +201,9 @@ impl MonthlyStatement {
                 (Health::Unmeasured, _) => (0, 0, 0, 0),
                 (_, Period::WithoutQuorum { is_exclusive: true }) => (served, 0, served, 0),
                 (Health::Down, _) => (served, 0, served, served.min(before(meter.planned_until))),
-                (Health::Up, Period::WithoutQuorum { .. }) => (0, served, 0, 0),
+                (Health::Unknown, _) | (Health::Up, Period::WithoutQuorum { .. }) => {
+                    (0, served, 0, 0)
+                }
                 (Health::Up, Period::Observed) => (served, 0, 0, 0),
             };
             self.measured_millis = self.measured_millis.saturating_add(measured);

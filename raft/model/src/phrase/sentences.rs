@@ -547,4 +547,20 @@ sentences! {
     a_user() "a user";
     orders_left(organisation) "organisation {organisation} has orders that have not ended";
     any_node_of_site(site) "a node of site {site}";
+    offer_has_changed(entry) "the provider has changed the offer {entry} since it was shown; look at it again";
+    incident_of_another(incident, order) "incident {incident} does not belong to order {order}";
+    portal_has_no_power() "a user with the role portal cannot be administrator or plattformbetreiber; create another user";
+    portal_keeps_role(role) "the portal's key could then use the role {role} itself; remove that role first, or revoke the key";
+    portal_for(user, subject) "{user} for {subject}";
+    own_key_not_lent() "a user with a personal key";
+    own_key_not_portal() "a user without the role portal";
+    sign_in_for_workload(workload, workloads) "a sign-in for the workload {workload}; this one is for: {workloads}";
+    sign_in_of_author() "it must name the key of the sign-in, and the author's key and user";
+    sign_in_is_fixed() "a sign-in cannot be changed";
+    role_not_lent(role) "a portal cannot lend the role {role}";
+    user_lacks_role(user, role) "{user} does not have the role {role} for the whole organisation, so it cannot lend it";
+    workload_pattern() "the name of a workload, or its beginning before '*'";
+    sign_in_too_long(until) "it must end in the future, and not after {until}";
+    sign_ins_of_user() "the portal's number of sign-ins";
+    sign_ins_of_organisation() "the organisation's number of sign-ins";
 }

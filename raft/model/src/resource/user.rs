@@ -36,17 +36,21 @@ pub enum UserRole {
     CloudServiceKunde,
     /// Reads everything that is not sealed.
     Auditor,
+    /// Lends its other roles to people and programs that sign in at a portal. It cannot use them
+    /// itself.
+    Portal,
 }
 
 impl UserRole {
     /// Every role.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::Administrator,
         Self::Plattformbetreiber,
         Self::Softwarebetreiber,
         Self::CloudServiceAnbieter,
         Self::CloudServiceKunde,
         Self::Auditor,
+        Self::Portal,
     ];
 
     /// Returns the role's name, as in JSON.
@@ -59,6 +63,7 @@ impl UserRole {
             Self::CloudServiceAnbieter => "cloud-service-anbieter",
             Self::CloudServiceKunde => "cloud-service-kunde",
             Self::Auditor => "auditor",
+            Self::Portal => "portal",
         }
     }
 }

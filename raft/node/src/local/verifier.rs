@@ -111,7 +111,7 @@ impl SignatureVerifier for CachedVerifier {
 pub(crate) fn signed_by(state: &State, command: &[u8]) -> Option<(PublicKey, Envelope)> {
     let entry = Entry::from_bytes(command).ok()?;
     let envelope = Envelope::from_bytes(&entry.envelope).ok()?;
-    let key = state.key(&envelope.key)?.value.key.clone();
+    let key = state.author_key(&envelope.key, entry.stamp)?.key.clone();
     Some((key, envelope))
 }
 

@@ -4,16 +4,13 @@
 use std::sync::Arc;
 
 use axum::body::Bytes;
-use serde_json::{Value, json};
+use serde_json::Value;
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::Offer;
 use verbund_model::resource::Cluster;
-use verbund_model::view::{API_VERSION, Kind, Resource};
+use verbund_model::view::{Kind, Resource};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::documents::document::{Origin, units};
 use verbund_operations::documents::yaml::text as yaml;
-use verbund_operations::services::catalogue;
-use verbund_operations::services::catalogue::Entry;
 use verbund_operations::workloads::apply::{
     Applied, FileDocument, How, RequestedChanges, SecretsAmong,
 };
@@ -24,10 +21,11 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
+use crate::pages::documents::search;
+use crate::pages::services::offer_form;
 use crate::pages::sites::rules;
 use crate::pages::workloads::new_workload;
-use crate::parts::me::Me;
-use crate::parts::{failed, path, section, terms, workloads};
+use crate::parts::{failed, section, terms, workloads};
 use crate::server::charts::Charts;
 use crate::server::input::Input;
 
@@ -36,14 +34,13 @@ const SHOWN: usize = 40;
 
 /// Returns the page with the editor, either empty or with the document of a resource.
 pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
+    if input.has("outline") {
+        return Ok(offer_form::page(ui, input));
+    }
+
     let known =
         input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
-    let text = if input.has("outline") {
-        Some(outline(ui, input))
-    } else {
-        known.as_deref().map(document)
-    };
-    let text = text.transpose()?.unwrap_or_default();
+    let text = known.as_deref().map(document).transpose()?.unwrap_or_default();
     Ok(Page {
         title: t!("page-apply"),
         lead: vec![Block::Text(t!("page-apply-text"))],
@@ -63,18 +60,6 @@ fn document(resource: &Resource) -> Result<String, Failure> {
         metadata.retain(|name, _| name == "name" || name == "resourceVersion");
     }
     yaml(&value)
-}
-
-/// Returns the document of a service that can be ordered, with the values of a draft if the address
-/// names one.
-fn outline(ui: &WebUi, input: &Input) -> Result<String, Failure> {
-    let draft = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, input.get("name"));
-    let document = catalogue::outline(draft.as_deref());
-    let spec = json!({ "organisation": Me::of(ui).organisation, "schemaVersion": Offer::SCHEMA, "document": document });
-    let metadata = json!({ "name": draft.as_ref().map(|draft| &draft.name) });
-    yaml(
-        &json!({ "apiVersion": API_VERSION, "kind": Kind::CatalogueEntry, "metadata": metadata, "spec": spec }),
-    )
 }
 
 fn editor(text: String) -> Section {
@@ -207,6 +192,12 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
     }
     for (kind, name, spec) in &others {
         let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
+        blocks.extend(
+            (*kind == Kind::CatalogueEntry)
+                .then(|| offer_form::preview(spec))
+                .into_iter()
+                .flatten(),
+        );
         blocks.push(Block::Table(differences(
             format!("{}/{name}", kind.plural()),
             &changed(before.as_ref(), spec),
@@ -280,11 +271,7 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     ui.live.hurry();
 
     let row = |one: &Applied| {
-        let to = if one.kind == Kind::Workload {
-            path("/workloads", &one.name)
-        } else {
-            path(&format!("/resources/{}", one.kind.plural()), &one.name)
-        };
+        let to = search::address(one.kind, &one.name);
         let tone = if one.result.is_err() { Tone::Bad } else { Tone::Good };
         let said = one
             .result
@@ -325,6 +312,7 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use verbund_model::catalogue::Offer;
 
     use super::*;
 

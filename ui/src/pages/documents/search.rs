@@ -1,4 +1,4 @@
-//! The search for a name among all resources.
+//! The search for services by their description, and for a name among all resources.
 
 use verbund_model::view::Kind;
 use verbund_texts::t;
@@ -6,6 +6,8 @@ use verbund_texts::t;
 use crate::WebUi;
 use crate::html::{Block, Cell, Page, Table};
 use crate::pages::documents::resources;
+use crate::pages::services::catalogue;
+use crate::parts::shop::Shop;
 use crate::parts::{path, search, section};
 use crate::server::input::Input;
 
@@ -49,11 +51,19 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
             .windows(wanted.len())
             .any(|part| part.eq_ignore_ascii_case(wanted.as_bytes()))
     };
-    let found: Vec<_> =
-        kinds.flat_map(|kind| std::iter::repeat(kind).zip(ui.live.names(kind, fits))).collect();
+    let shop = Shop::of(ui);
+    let names = |kind| match kind {
+        Kind::CatalogueEntry => {
+            catalogue::find(&shop, &wanted).iter().map(|card| card.name.to_string()).collect()
+        }
+        _ => ui.live.names(kind, fits),
+    };
+    let found: Vec<_> = kinds.flat_map(|kind| std::iter::repeat(kind).zip(names(kind))).collect();
 
     let rows = found.iter().skip(from).take(search::ROWS).map(|(kind, name)| {
-        vec![Cell::link(name.as_str(), address(*kind, name)), resources::name(*kind).into()]
+        let card = shop.card(name).filter(|_| *kind == Kind::CatalogueEntry);
+        let text = card.map_or_else(|| name.clone(), |card| format!("{} ({name})", card.title));
+        vec![Cell::link(text, address(*kind, name)), resources::name(*kind).into()]
     });
     let (caption, head) =
         (t!("page-count", count = found.len()), vec![t!("column-name"), t!("column-kind")]);
@@ -73,7 +83,8 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
     Page { title: t!("page-search-all"), lead, sections, ..Page::default() }
 }
 
-fn address(kind: Kind, name: &str) -> String {
+/// Returns the address of the page of a resource.
+pub fn address(kind: Kind, name: &str) -> String {
     match (PAGES.iter().find(|(own, _)| *own == kind), name.split_once('.')) {
         (Some((_, page)), _) => path(page, name),
         (None, Some((organisation, user))) if kind == Kind::User => {

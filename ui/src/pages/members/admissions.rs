@@ -113,7 +113,7 @@ fn invited(ui: &WebUi, admission: &Admission) -> Block {
 /// operator.
 pub async fn approve(ui: &WebUi, hash: &str, form: &Input) -> Result<String, Failure> {
     let admission = find(ui, hash)?;
-    let proof = Proof::Code(form.get("code").parse()?);
+    let proof = Proof::Code(form.parse("code")?);
 
     ui.write_if(admission::approve(&ui.client, &admission, proof).await?.change).await?;
     Ok(format!("/admissions/{}", admission.hash))

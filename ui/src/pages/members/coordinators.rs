@@ -164,7 +164,7 @@ pub async fn name(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 
 fn replacement(form: &Input) -> Result<next::Request, Failure> {
     let key = public_key(form.get("key")).map_err(Failure::usage)?;
-    Ok(next::Request::Replace { number: form.get("number").parse()?, key })
+    Ok(next::Request::Replace { number: form.parse("number")?, key })
 }
 
 /// Shows which coordinators a replacement would add, remove and keep.
@@ -203,7 +203,7 @@ pub async fn replace(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 /// Declares a coordinator's key lost.
 pub async fn lost(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let preview = lost::preview(&ui.client, &[form.get("number").parse()?]).await?;
+    let preview = lost::preview(&ui.client, &[form.parse("number")?]).await?;
     ui.write_if(preview.change(None)).await?;
     ui.live.hurry();
     Ok("/coordinators".to_owned())
@@ -212,7 +212,7 @@ pub async fn lost(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 /// Proposes to switch on the log format that the page showed. If it is proposed already, leads to
 /// that proposal.
 pub async fn upgrade(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let shown: u32 = form.get("format").parse()?;
+    let shown: u32 = form.parse("format")?;
     match upgrade::preview(&ui.client).await? {
         Ok(preview) if preview.format == shown => {
             ui.write_if(preview.change()).await?;

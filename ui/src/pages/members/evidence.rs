@@ -16,6 +16,7 @@ use verbund_operations::resource;
 use verbund_texts::t;
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table, Tone};
 use crate::parts::evidence::{end, evidence, evidence_end, subject};
 use crate::parts::{line, path, reviews, section};
@@ -149,13 +150,21 @@ pub fn exception_form([subject, rule]: [Field; 2], text: String) -> Block {
 
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let one = ui.live.one_typed::<Evidence>(Kind::Evidence, name)?;
-    let rows = vec![
-        (t!("column-subject"), subject(&one.subject)),
-        (t!("column-kind"), one.kind.to_string().into()),
-        (t!("column-issuer"), one.issuer.clone().into()),
-        (t!("column-until"), evidence_end(&one)),
-        (t!("page-evidence-hash"), one.document.to_string().into()),
-    ];
+    let head = Head {
+        state: Some(evidence_end(&one)),
+        figures: vec![
+            (t!("column-subject"), subject(&one.subject)),
+            (t!("column-kind"), one.kind.to_string().into()),
+            (t!("column-issuer"), one.issuer.clone().into()),
+        ],
+        action: Some(Cell::link(t!("page-check-document"), "#check")),
+        tabs: vec![
+            (t!("page-facts"), &["facts", "check", "review"]),
+            (t!("page-withdraw-evidence"), &["withdraw"]),
+        ],
+        ..Head::default()
+    };
+    let rows = vec![(t!("page-evidence-hash"), one.document.to_string().into())];
 
     let fields = vec![Field::Tick { name: "sure", label: t!("page-withdraw-evidence-means") }];
     let (action, button) = (path("/evidence", name) + "/withdraw", t!("page-withdraw-evidence"));
@@ -170,13 +179,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         reviews::section(ui, name),
         section("withdraw", t!("page-withdraw-evidence"), vec![Block::Form(form)]),
     ];
-    let back = Cell::link(t!("page-proofs"), "/evidence");
-    Some(Page {
-        title: t!("page-evidence", name = name),
-        lead: vec![Block::Links(vec![back])],
-        sections,
-        ..Page::default()
-    })
+    Some(Page { title: t!("page-evidence", name = name), head, sections, ..Page::default() })
 }
 
 /// Returns the form that compares a document with the registered one.
@@ -211,7 +214,7 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         }
     };
     let kind = EvidenceKind::ALL.iter().copied().find(|kind| kind.as_str() == form.get("kind"));
-    let name: EvidenceName = form.get("name").parse()?;
+    let name: EvidenceName = form.parse("name")?;
     let evidence = Evidence {
         name: name.clone(),
         subject,
@@ -219,7 +222,11 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
             .ok_or_else(|| Failure::usage(t!("page-not-chosen", field = t!("column-kind"))))?,
         issuer: form.get("issuer").to_owned(),
         document: form.digest("document").ok_or_else(|| Failure::usage(t!("page-no-document")))?,
-        valid_until: form.get("until").parse::<Until>().map_err(Failure::usage)?.0,
+        valid_until: form
+            .get("until")
+            .parse::<Until>()
+            .map_err(|text| form.blame("until", Failure::usage(text)))?
+            .0,
     };
 
     ui.write_if(members::evidence::register(evidence)).await?;
@@ -235,13 +242,17 @@ pub async fn withdraw(ui: &WebUi, name: &str, form: &Input) -> Result<String, Fa
 
 /// Requests an exception. Returns the path of its page.
 pub async fn ask(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let name: ExceptionName = form.get("exception").parse()?;
+    let name: ExceptionName = form.parse("exception")?;
     let request = exception::Request {
         name: name.clone(),
         rule: form.get("rule").to_owned(),
-        subject: form.get("workload").parse()?,
+        subject: form.parse("workload")?,
         reason: form.get("reason").to_owned(),
-        until: form.get("expires").parse::<Until>().map_err(Failure::usage)?.0,
+        until: form
+            .get("expires")
+            .parse::<Until>()
+            .map_err(|text| form.blame("expires", Failure::usage(text)))?
+            .0,
     };
     ui.write_if(exception::request(&ui.client, request).await?).await?;
     Ok(path("/exceptions", name.as_str()))
@@ -254,7 +265,7 @@ pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Fail
     if decision == Decision::Reject {
         form.sure()?;
     }
-    let (version, reason) = (form.get("version").parse()?, form.get("reason").to_owned());
+    let (version, reason) = (form.parse("version")?, form.get("reason").to_owned());
     ui.write_if(review::decide(name.parse()?, version, decision, reason)).await?;
     ui.live.hurry();
     Ok(path("/evidence", name))

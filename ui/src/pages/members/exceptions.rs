@@ -9,6 +9,7 @@ use verbund_operations::members::exception::{self, Approved};
 use verbund_texts::{local, t};
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Tone};
 use crate::parts::{decides, exceptions, line, path, section};
 use crate::server::input::Input;
@@ -18,13 +19,15 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let Some(resource) = ui.live.one(Kind::Exception, name) else { return Ok(None) };
     let exception: Exception = from_resource(&resource)?;
 
-    let rows = vec![
-        (t!("column-state"), exceptions::state(ui, &exception)),
-        (t!("column-rule"), exception.rule.as_str().into()),
+    let figures = vec![
         (t!("column-subject"), exceptions::subject(&exception)),
-        (t!("column-reason"), exception.reason.as_str().into()),
         (t!("column-until"), local(exception.until).into()),
         (t!("column-approvals"), exception.approvals.len().to_string().into()),
+    ];
+    let head = Head { state: Some(exceptions::state(ui, &exception)), figures, ..Head::default() };
+    let rows = vec![
+        (t!("column-rule"), exception.rule.as_str().into()),
+        (t!("column-reason"), exception.reason.as_str().into()),
     ];
 
     let mut sections = vec![section("what", t!("page-facts"), vec![Block::Facts(rows)])];
@@ -37,7 +40,7 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
     }
     sections.extend(ending(ui, &exception));
-    Ok(Some(Page { title: t!("page-exception", name = name), sections, ..Page::default() }))
+    Ok(Some(Page { title: t!("page-exception", name = name), head, sections, ..Page::default() }))
 }
 
 /// Shows when an exception ended, or to coordinators a form to reject or end it.

@@ -23,6 +23,7 @@ use verbund_operations::members::directive::proposed::propose_once;
 use verbund_operations::members::directive::sealed::Readers;
 use verbund_operations::members::directive::signing::{self, Obstacle, Preview, Received};
 use verbund_operations::members::directive::{self, submit};
+use verbund_operations::members::exclusion::Customers;
 use verbund_operations::members::exclusion::{self, Request, Sharing, StillKnown};
 use verbund_operations::members::member::Member;
 use verbund_operations::status::{Waiting, issues_of_placings};
@@ -463,7 +464,11 @@ async fn left_to_do(
     let members = ui.live.typed::<Organisation>(Kind::Organisation);
     let stay = members.iter().filter(|one| one.standing.is_member() && owners.contains(&one.name));
 
-    let lines: Vec<Cell> = open.chain(secrets).chain(findings).collect();
+    let customers = Customers::read(&ui.live, &order.organisations().into_iter().collect())
+        .await
+        .unwrap_or_default();
+    let customers = verbund_view::directives::customers_to_tell(&customers).map(Cell::from);
+    let lines: Vec<Cell> = open.chain(secrets).chain(findings).chain(customers).collect();
     let left = (!lines.is_empty()).then(|| Block::Alert {
         tone: Tone::Warning,
         title: t!("page-left-to-do"),

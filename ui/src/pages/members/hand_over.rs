@@ -75,7 +75,7 @@ pub async fn propose(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         }
     }
 
-    let organisation: OrgName = form.get("organisation").parse()?;
+    let organisation: OrgName = form.parse("organisation")?;
     let propose = |name: &str| Ok(hand_over::propose(name.parse()?, organisation.clone()));
     let changes = form.all("workload").map(propose).collect::<Result<Vec<_>, Failure>>()?;
     let done =

@@ -17,6 +17,7 @@ use verbund_texts::{listed, local_of, t, word};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
 use crate::pages::gone;
 use crate::pages::members::suspensions;
@@ -146,10 +147,8 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
         organisation.standing,
     ));
 
-    let mut links = vec![
-        Cell::link(t!("page-people"), "/people"),
-        Cell::link(t!("page-as-document"), path("/resources/organisations", name)),
-    ];
+    let mut links =
+        vec![Cell::link(t!("page-as-document"), path("/resources/organisations", name))];
     let mut lead = Vec::new();
     if organisation.standing.is_member() {
         links.push(Cell::link(t!("page-exclude-organisation"), format!("/exclusion?org={name}")));
@@ -161,8 +160,30 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
         let lines = exclusion::of_organisation(ui, &organisation.name).into_iter().collect();
         lead.push(Block::Alert { tone: Tone::Info, title, lines });
     }
-    lead.push(Block::Links(links));
-    Some(Page { title: organisation.display_name.clone(), lead, sections, ..Page::default() })
+
+    let sites = ui
+        .live
+        .typed::<Site>(Kind::Site)
+        .iter()
+        .filter(|site| site.organisation == organisation.name)
+        .count();
+    let is_member = organisation.standing.is_member();
+    let head = Head {
+        state: Some(standing(&serde_json::json!(organisation.standing)).into()),
+        figures: vec![
+            (t!("page-persons"), users.len().to_string().into()),
+            (t!("page-sites"), sites.to_string().into()),
+            (t!("column-name"), name.into()),
+        ],
+        action: (own && is_member).then(|| Cell::link(t!("page-invite"), "#invite")),
+        more: links,
+        tabs: vec![
+            (t!("page-persons"), &["people", "invite"]),
+            (t!("page-rights"), &["rights", "suspension"]),
+        ],
+        ..Head::default()
+    };
+    Some(Page { title: organisation.display_name.clone(), head, lead, sections, ..Page::default() })
 }
 
 /// Explains that only administrators of the organisation can do this.
@@ -360,9 +381,8 @@ fn binding(ui: &WebUi, organisation: &Organisation, at: &str) -> Block {
 
 /// Registers a user with the selected roles. Returns a page that explains what this user does next.
 pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page, Failure> {
-    let (organisation, user): (OrgName, UserId) =
-        (organisation.parse()?, form.get("user").parse()?);
-    let key: PublicKey = form.get("key").parse()?;
+    let (organisation, user): (OrgName, UserId) = (organisation.parse()?, form.parse("user")?);
+    let key: PublicKey = form.parse("key")?;
     let roles: Vec<UserRole> =
         form.all("role").map(user_role).collect::<Result<_, _>>().map_err(Failure::usage)?;
 
@@ -423,10 +443,10 @@ pub async fn change(
             (bind_role(organisation, user, role()?, sites?), here)
         }
         "unbind" => (user::unbind_role(organisation, user, role()?), here),
-        "add-key" => (user::add_key(organisation, user, form.get("key").parse()?), here),
+        "add-key" => (user::add_key(organisation, user, form.parse("key")?), here),
         "revoke-key" => {
             form.sure()?;
-            (user::revoke_key(organisation, form.get("key").parse()?), here)
+            (user::revoke_key(organisation, form.parse("key")?), here)
         }
         "delete" => {
             form.sure()?;

@@ -8,6 +8,7 @@ use verbund_operations::members::task::{after_directive, finish, whose};
 use verbund_texts::t;
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Form, FormKind, Page};
 use crate::pages::gone;
 use crate::parts::tasks::{due, state};
@@ -17,32 +18,32 @@ use crate::server::input::Input;
 /// Shows a task, with a form to report that it is done.
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let task = ui.live.one_typed::<Task>(Kind::Task, name)?;
-    let mut facts = vec![
-        (t!("column-due"), due(&task)),
-        (t!("column-whose"), whose(&task).into()),
-        (t!("column-state"), state(&task)),
-    ];
+    let mut figures =
+        vec![(t!("column-due"), due(&task)), (t!("column-whose"), whose(&task).into())];
     if let Some(number) = task.directive {
-        facts.push((t!("task-follows-from"), t!("task-directive", number = number).into()));
+        figures.push((t!("task-follows-from"), t!("task-directive", number = number).into()));
     }
-    let mut sections = vec![section("what", t!("page-what"), vec![Block::Facts(facts)])];
+    let head = Head { state: Some(state(&task)), figures, ..Head::default() };
+
+    let mut sections = Vec::new();
     if task.done.is_none() {
         let what = line("what", t!("page-task-done"), t!("page-task-done-hint"));
         let (action, button) = (path("/tasks", name) + "/done", t!("page-task-finish"));
         let form = Form { action, fields: vec![what], button, kind: FormKind::Change };
         sections.push(section("done", t!("page-task-finish"), vec![Block::Form(form)]));
     }
-    Some(Page { title: heading(&task.summary), sections, ..Page::default() })
+    Some(Page { title: heading(&task.summary), head, sections, ..Page::default() })
 }
 
 /// Adds a task that follows from a directive. Returns the path of its page.
 pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let number: u64 = form.get("directive").parse()?;
+    let number: u64 = form.parse("directive")?;
     let organisation = Some(form.get("organisation"))
         .filter(|name| !name.is_empty())
         .map(str::parse)
         .transpose()?;
-    let due: Until = form.get("due").parse().map_err(Failure::usage)?;
+    let due: Until =
+        form.get("due").parse().map_err(|text| form.blame("due", Failure::usage(text)))?;
     let summary = form.get("summary").to_owned();
 
     let taken = |name: &str| ui.live.one(Kind::Task, name).is_some();

@@ -5,34 +5,44 @@ use std::sync::Arc;
 
 use serde_json::Value;
 use verbund_client::failure::Failure;
-use verbund_client::now;
 use verbund_model::OrgName;
-use verbund_model::catalogue::{LifeCycle, Offer};
+use verbund_model::catalogue::{LifeCycle, Offer, ServicePlan};
 use verbund_model::resource::{Organisation, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::documents::yaml::text as yaml;
-use verbund_operations::services::catalogue::Entry;
-use verbund_operations::services::catalogue::facts::FactSources;
-use verbund_texts::{local_of, t};
-use verbund_view::{offers, terms};
+use verbund_operations::services::catalogue::facts::{FactSources, Facts};
+use verbund_operations::services::catalogue::{Card, Entry};
+use verbund_texts::{listed, local_of, t};
+use verbund_view::{numbers, offers as view, terms};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
-use crate::parts::me::Me;
-use crate::parts::{documents, facts, listing, orders, path, search, section};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Tone};
+use crate::pages::services::offer_form;
+use crate::parts::shop::Shop;
+use crate::parts::{documents, fact_rows, facts, heading, offers, orders, path, search, section};
 use crate::server::input::Input;
 
-/// The name of a filter in the address, its label, and the value of an entry.
-type Filter = (&'static str, fn() -> String, fn(&Entry) -> &str);
+/// The name of a filter in the address, its label, and the values of an entry.
+type Filter = (&'static str, fn() -> String, fn(&Card) -> Vec<&str>);
 
-const FILTERS: [Filter; 4] = [
-    ("provider", || t!("page-provider"), |entry| entry.provider.as_str()),
-    ("zone", || t!("column-zone"), |entry| &entry.zone),
-    ("schutzbedarf", || t!("column-schutzbedarf"), |entry| &entry.schutzbedarf),
-    ("category", || t!("page-category"), |entry| &entry.category),
+const FILTERS: [Filter; 5] = [
+    ("category", || t!("page-category"), |entry| vec![&entry.category]),
+    ("schutzbedarf", || t!("column-schutzbedarf"), |entry| vec![&entry.schutzbedarf]),
+    (
+        "network",
+        || t!("offer-networks"),
+        |entry| {
+            entry
+                .offered
+                .iter()
+                .flat_map(|offered| &offered.networks)
+                .map(|one| one.as_str())
+                .collect()
+        },
+    ),
+    ("provider", || t!("page-provider"), |entry| vec![entry.provider.as_str()]),
+    ("zone", || t!("column-zone"), |entry| vec![&entry.zone]),
 ];
-/// The number of characters after which descriptions are cut in the list.
-const SHORT: usize = 160;
 
 /// Returns the organisations that are no longer members. Their entries are hidden.
 fn former_members(ui: &WebUi) -> BTreeSet<OrgName> {
@@ -40,111 +50,98 @@ fn former_members(ui: &WebUi) -> BTreeSet<OrgName> {
     all.iter().filter(|one| !one.standing.is_member()).map(|one| one.name.clone()).collect()
 }
 
-/// The entries that members offer, by title and with drafts last.
+/// The entries of members that the user sees, by title and with drafts last.
 struct Shelf {
-    entries: Vec<Arc<Entry>>,
+    entries: Vec<Arc<Card>>,
     /// The values that they have for each filter.
     values: [BTreeSet<String>; FILTERS.len()],
 }
 
 impl Shelf {
-    fn of(ui: &WebUi) -> Self {
-        let (mut entries, hidden) =
-            (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
-        entries.retain(|entry| !hidden.contains(&entry.provider));
-        entries.sort_by_cached_key(|entry| (entry.offer.is_none(), entry.title.to_lowercase()));
-        let values = FILTERS.map(|(_, _, value)| {
-            let mut values = BTreeSet::new();
-            values
-                .extend(entries.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
-            values.into_iter().map(str::to_owned).collect()
-        });
-        Self { entries, values }
+    fn of(shop: &Shop<'_>) -> Arc<Self> {
+        let (live, kinds) = (&shop.ui.live, &[Kind::CatalogueEntry, Kind::Organisation]);
+
+        live.derived(format!("catalogue of {}", shop.key()), kinds, || {
+            let (mut entries, hidden) = (live.cards(), former_members(shop.ui));
+            entries.retain(|entry| !hidden.contains(&entry.provider) && shop.shows_card(entry));
+            entries
+                .sort_by_cached_key(|entry| (entry.offered.is_none(), entry.title.to_lowercase()));
+
+            let values = FILTERS.map(|(_, _, values)| {
+                let all: BTreeSet<&str> = entries.iter().flat_map(|entry| values(entry)).collect();
+                all.into_iter().filter(|value| !value.is_empty()).map(str::to_owned).collect()
+            });
+            Self { entries, values }
+        })
     }
+}
+
+/// Returns the entries that contain all words of a search. Their category counts in the user's
+/// language, too.
+pub fn find(shop: &Shop<'_>, wanted: &str) -> Vec<Arc<Card>> {
+    let (shelf, wanted) = (Shelf::of(shop), wanted.to_lowercase());
+    let mut all = shelf.entries.clone();
+
+    for word in wanted.split_whitespace() {
+        let is_named = |category: &&String| {
+            terms::name_or_word("category", category).to_lowercase().contains(word)
+        };
+        let categories: Vec<&String> = shelf.values[0].iter().filter(is_named).collect();
+        all.retain(|entry| entry.words.contains(word) || categories.contains(&&entry.category));
+    }
+    all
 }
 
 /// Lists the entries that match the search.
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let shelf = ui.live.derived(
-        "catalogue".to_owned(),
-        &[Kind::CatalogueEntry, Kind::Organisation],
-        || Shelf::of(ui),
-    );
-    let (mut all, form) = (Vec::from_iter(&shelf.entries), form(&shelf, input));
-    let words: Vec<String> =
-        input.get("q").to_lowercase().split_whitespace().map(str::to_owned).collect();
-    let filters: Vec<_> = FILTERS
-        .iter()
-        .map(|(name, _, value)| (input.get(name), value))
-        .filter(|(wanted, _)| !wanted.is_empty())
-        .collect();
-    all.retain(|entry| {
-        words.iter().all(|word| entry.words.contains(word))
-            && filters.iter().all(|(wanted, value)| value(entry) == *wanted)
-    });
+    let shop = Shop::of(ui);
+    let (shelf, mut all) = (Shelf::of(&shop), find(&shop, input.get("q")));
+    for (name, _, values) in FILTERS.into_iter().filter(|(name, ..)| !input.get(name).is_empty()) {
+        let wanted = input.get(name);
+        all.retain(|entry| values(entry).contains(&wanted));
+    }
 
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |entry: &&Arc<Entry>| {
-        let state = entry
-            .offer
-            .as_ref()
-            .map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
-        vec![
-            Cell::link(entry.title.as_str(), path("/catalogue", entry.name.as_str())),
-            shortened(&entry.summary).into(),
-            Cell::link(entry.provider.as_str(), path("/people", entry.provider.as_str())),
-            state.into(),
-        ]
+    let cards = all.iter().skip(from).take(search::ROWS).map(|entry| offers::card(&shop, entry));
+    let mut blocks = match (count, shelf.entries.len()) {
+        (_, 0) => vec![Block::Text(t!("page-no-offers"))],
+        (0, _) => {
+            let all = Cell::link(t!("page-whole-catalogue"), "/catalogue");
+            vec![Block::Text(t!("page-nothing-found")), Block::Links(vec![all])]
+        }
+        _ => vec![Block::Cards(cards.collect())],
     };
-    let table = Table {
-        caption: t!("kind-catalogue"),
-        head: vec![
-            t!("page-offer"),
-            t!("page-description"),
-            t!("page-provider"),
-            t!("column-state"),
-        ],
-        rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
-        empty: if words.is_empty() && filters.is_empty() {
-            t!("page-no-offers")
-        } else {
-            t!("page-nothing-found")
-        },
-    };
-    let blocks =
-        [Block::Table(table)].into_iter().chain(search::further("/catalogue", input, from, count));
+    blocks.extend(search::further("/catalogue", input, from, count));
 
-    let mut links = orders::areas("/catalogue");
-    links.extend(
-        Me::of(ui)
-            .has(UserRole::CloudServiceAnbieter)
-            .then(|| Cell::link(t!("page-new-offer"), "/apply?outline=yes")),
-    );
-    let sections = vec![section("list", t!("page-count", count = count), blocks.collect())];
+    let action = shop
+        .me
+        .has(UserRole::CloudServiceAnbieter)
+        .then(|| Cell::link(t!("page-new-offer"), "/offer"));
     Page {
         title: t!("kind-catalogue"),
-        lead: vec![Block::Links(links), form],
-        sections,
+        head: Head { text: t!("page-catalogue-text"), action, ..Head::default() },
+        lead: orders::areas(&shop.me, "/catalogue")
+            .into_iter()
+            .chain([form(&shop, &shelf, input)])
+            .collect(),
+        sections: vec![section("list", t!("page-count-services", count = count), blocks)],
         ..Page::default()
     }
 }
 
-fn shortened(text: &str) -> String {
-    match text.char_indices().nth(SHORT) {
-        Some((end, _)) => format!("{}…", text[..end].trim_end()),
-        None => text.to_owned(),
-    }
-}
-
 /// Returns the search form. It has a filter for each property in which the entries differ.
-fn form(shelf: &Shelf, input: &Input) -> Block {
+fn form(shop: &Shop<'_>, shelf: &Shelf, input: &Input) -> Block {
     let (label, value) = (t!("page-words"), input.get("q").to_owned());
     let mut fields =
         vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
 
     for ((name, label, _), values) in FILTERS.into_iter().zip(&shelf.values) {
+        let text = |value: &str| match value.parse() {
+            Ok(provider) if name == "provider" => shop.called(&provider),
+            _ => terms::name_or_word(name, value),
+        };
         if values.len() > 1 || !input.get(name).is_empty() {
-            let each = values.iter().map(|value| (value.clone(), terms::name_or_word(name, value)));
+            let each = values.iter().map(|value| (value.clone(), text(value)));
             let options = std::iter::once((String::new(), t!("page-all"))).chain(each).collect();
             fields.push(Field::Choice {
                 name,
@@ -164,93 +161,142 @@ fn form(shelf: &Shelf, input: &Input) -> Block {
 }
 
 pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
-    let Some(entry) = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, name) else {
+    let shop = Shop::of(ui);
+    let (Some(card), Some(entry)) =
+        (shop.card(name), ui.live.one_typed::<Entry>(Kind::CatalogueEntry, name))
+    else {
         return Ok(None);
     };
-    let mut lead = vec![Block::Links(vec![Cell::link(t!("kind-catalogue"), "/catalogue")])];
-    let is_offered = !former_members(ui).contains(&entry.provider);
-    if !is_offered {
-        lead.push(Block::alert(
-            Tone::Bad,
-            t!("page-provider-gone", provider = entry.provider.as_str()),
-        ));
-    }
 
-    let mut sections = if let Some(offer) = &entry.offer {
-        lead.push(Block::Text(offer.summary.clone()));
-        offered(ui, &entry, offer, is_offered).await?
+    let mut page = if let Some(offer) = &entry.offer {
+        let known = FactSources::read(&ui.live, Some(&entry.name)).await?.of(&entry, offer);
+        offered(&shop, &card, offer, &known)
     } else {
-        lead.push(Block::alert(Tone::Info, t!("page-draft-text")));
-        vec![section("facts", t!("page-facts"), vec![draft(ui, &entry)])]
+        let state = Some(Cell::marked(Tone::Info, t!("page-draft")));
+        let sections = vec![section("facts", t!("page-facts"), vec![draft(ui, &entry)])];
+        Page {
+            head: Head { state, text: t!("page-draft-text"), ..Head::default() },
+            sections,
+            ..Page::default()
+        }
     };
+    page.title.clone_from(&card.title);
 
-    let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/catalogue", name))];
-    if Me::of(ui).organisation.as_ref() == Some(&entry.provider) {
-        let editing = documents::editing(Kind::CatalogueEntry, name);
-        links.push(Cell::link(t!("page-change-this"), editing.as_str()));
-        links.extend(
-            entry
-                .offer
-                .is_none()
-                .then(|| Cell::link(t!("page-make-orderable"), editing + "&outline=yes")),
-        );
+    let mut own = vec![Block::Links(vec![Cell::link(
+        t!("page-as-document"),
+        path("/resources/catalogue", name),
+    )])];
+    if !shop.me.is_visitor && shop.me.organisation.as_ref() == Some(&entry.provider) {
+        page.head.more.push(Cell::link(
+            t!("page-change-this"),
+            documents::editing(Kind::CatalogueEntry, name),
+        ));
+        match entry.offer {
+            Some(_) => own.extend(offer_form::delivery_form(ui, name)),
+            None => {
+                page.head.action = Some(Cell::link(
+                    t!("page-make-orderable"),
+                    format!("/offer?name={}", entry.name),
+                ))
+            }
+        }
     }
-    sections.last_mut().into_iter().for_each(|last| last.blocks.push(Block::Links(links.clone())));
-    Ok(Some(Page { title: entry.title.clone(), lead, sections, ..Page::default() }))
+    if let Some(last) = page.sections.last_mut().filter(|_| !shop.me.is_visitor) {
+        last.blocks.extend(own);
+    }
+    Ok(Some(page))
 }
 
-async fn offered(
-    ui: &WebUi,
-    entry: &Entry,
-    offer: &Offer,
-    is_offered: bool,
-) -> Result<Vec<Section>, Failure> {
-    let known = FactSources::read(&ui.live, Some(&entry.name)).await?.of(entry, offer);
+fn offered(shop: &Shop<'_>, card: &Card, offer: &Offer, known: &Facts) -> Page {
+    let provider = shop.called(&card.provider);
+    let (state, obstacle) = if former_members(shop.ui).contains(&card.provider) {
+        let gone = t!("page-provider-gone", provider = provider.as_str());
+        (Cell::marked(Tone::Bad, t!("offer-no-new-orders")), Some(Block::alert(Tone::Bad, gone)))
+    } else if known.life_cycle == LifeCycle::Orderable {
+        let lacks_role = !shop.me.has(UserRole::CloudServiceKunde);
+        (
+            Cell::marked(Tone::Good, t!("offer-orderable")),
+            lacks_role.then(|| Block::Text(t!("page-needs-customer-role"))),
+        )
+    } else {
+        let state = view::life_cycle(known.life_cycle);
+        (
+            Cell::marked(Tone::Info, state.as_str()),
+            Some(Block::Text(t!("page-not-orderable", state = state))),
+        )
+    };
 
-    let mut plans = vec![Block::Table(listing(t!("offer-plans"), offers::plans(offer)))];
-    if known.life_cycle != LifeCycle::Orderable {
-        plans.push(Block::alert(
-            Tone::Info,
-            t!("page-not-orderable", state = offers::life_cycle(known.life_cycle)),
-        ));
-    } else if !Me::of(ui).has(UserRole::CloudServiceKunde) {
-        plans.push(Block::Text(t!("page-needs-customer-role")));
-    } else if is_offered {
-        let options = offer
-            .plans
-            .iter()
-            .map(|plan| (plan.name.to_string(), format!("{}: {}", plan.name, plan.summary)));
-        let plan = Field::Choice {
-            name: "plan",
-            label: t!("column-plan"),
-            options: options.collect(),
-            value: String::new(),
-        };
-        let action = path("/catalogue", entry.name.as_str()) + "/order";
-        plans.push(Block::Form(Form {
-            action,
-            kind: FormKind::Search,
-            fields: vec![plan],
-            button: t!("page-order"),
-        }));
-    }
+    let form = path("/catalogue", card.name.as_str()) + "/order";
+    let button = |plan: &ServicePlan| {
+        let text = t!("page-choose-plan", plan = plan.name.as_str());
+        obstacle.is_none().then(|| Cell::link(text, format!("{form}?plan={}", plan.name)))
+    };
+    let plans = Block::Cards(offers::plans(offer, button));
 
-    let mut service = facts(offers::service(offer, &known));
-    if let Block::Facts(rows) = &mut service {
-        // The log has checked that it is a web address.
-        let link = rows.iter_mut().filter(|(_, value)| value.text == offer.documentation);
-        link.for_each(|(_, value)| value.href = Some(offer.documentation.clone()));
-    }
-    Ok(vec![
-        section("plans", t!("offer-plans"), plans),
-        section("facts", t!("page-facts"), vec![service]),
-        section(
-            "level",
-            t!("offer-service-level"),
-            vec![facts(offers::service_level(offer, &known))],
+    let (price, words) = card.offered.as_ref().map(offers::lowest_price).unwrap_or_default();
+    let head = Head {
+        state: Some(state),
+        text: t!(
+            "page-offer-of",
+            summary = offer.summary.trim_end().trim_end_matches('.'),
+            provider = provider
         ),
-        section("provider", t!("page-provider"), vec![facts(offers::provider(offer, &known))]),
-    ])
+        figures: offers::rows([
+            (if words.is_empty() { t!("statement-price") } else { heading(&words) }, price),
+            (t!("offer-promised-availability"), numbers::percent(offer.service.availability)),
+            offers::minimum_term(offer.terms),
+        ]),
+        action: obstacle.is_none().then(|| Cell::link(t!("page-order"), form.as_str())),
+        more: Vec::new(),
+        tabs: vec![
+            (t!("offer-plans"), &["plans", "terms"]),
+            (t!("page-description"), &["facts"]),
+            (t!("offer-service-level"), &["level"]),
+            (t!("page-provider"), &["provider"]),
+        ],
+    };
+
+    let mut sections = vec![
+        section("plans", t!("offer-plans"), obstacle.into_iter().chain([plans]).collect()),
+        section(
+            "terms",
+            t!("offer-terms"),
+            vec![Block::Facts(offers::rows(offers::periods(offer.terms)))],
+        ),
+    ];
+    sections.extend(described(shop, offer, known));
+    Page { head, sections, ..Page::default() }
+}
+
+fn described(shop: &Shop<'_>, offer: &Offer, known: &Facts) -> [Section; 3] {
+    let mut service = fact_rows(view::service(offer, known));
+    service.retain(|(name, _)| ![t!("offer-terms"), t!("offer-depends")].contains(name));
+    for (name, value) in &mut service {
+        if *name == t!("offer-documentation") {
+            // The log has checked that it is a web address.
+            value.href = Some(offer.documentation.clone());
+        } else if *name == t!("offer-networks") {
+            value.text =
+                listed(offer.promises.networks.iter().map(|one| terms::name("network", one)));
+        }
+    }
+    let needed = offer.depends_on.iter().filter_map(|name| shop.card(name.as_str()));
+    service.extend(needed.map(|one| {
+        (t!("offer-depends"), Cell::link(one.title.as_str(), path("/catalogue", one.name.as_str())))
+    }));
+
+    let mut provider = fact_rows(view::provider(offer, known));
+    if shop.is_internet {
+        provider.retain(|(name, _)| {
+            ![t!("column-sites"), t!("offer-evidence"), t!("offer-operators")].contains(name)
+        });
+    }
+
+    [
+        section("facts", t!("page-description"), vec![Block::Facts(service)]),
+        section("level", t!("offer-service-level"), vec![facts(view::service_level(offer, known))]),
+        section("provider", t!("page-provider"), vec![Block::Facts(provider)]),
+    ]
 }
 
 /// Returns all fields of a draft's document.

@@ -1,179 +1,220 @@
 //! The form that places or changes an order. Its fields follow from the parameters of the plan.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::{Offer, Order, OrderName, Parameter, ParameterType, ServicePlan};
-use verbund_model::resource::Site;
+use verbund_model::CatalogueName;
+use verbund_model::catalogue::{Offer, Order, Parameter, ParameterType, ServicePlan};
+use verbund_model::resource::{Site, UserRole};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, CatalogueName};
-use verbund_operations::services::catalogue;
-use verbund_operations::services::order::Found;
-use verbund_operations::services::order::customer::{IfAbandoned, OrderSpec, Placing};
-use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::catalogue::{self, Published};
+use verbund_operations::services::order::customer::OrderSpec;
 use verbund_operations::services::order::request::{OrderRequest, allowed_values};
-use verbund_texts::t;
-use verbund_view::{numbers, offers, orders as view};
+use verbund_texts::{listed, t};
+use verbund_view::orders as view;
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Page, Tone};
-use crate::parts::me::Me;
-use crate::parts::{heading, line, orders, path, section};
+use crate::html::{Block, Cell, Field, Form, Head, Page, Table, Tone};
+use crate::parts::shop::Shop;
+use crate::parts::{fact_rows, heading, offers, orders, path, section};
 use crate::server::input::Input;
+use crate::server::shown::Shown;
 
 /// All parameters have this field name, in the order of their names. Their own names could be those
 /// of other fields.
-const PARAMETER: &str = "parameter";
+pub const PARAMETER: &str = "parameter";
+pub const REVIEW: &str = "/orders/review";
+
+/// Names with their values.
+pub type Rows = Vec<(String, String)>;
+
+/// What a form is about.
+pub struct Subject<'a> {
+    pub entry: &'a CatalogueName,
+    pub published: &'a Published,
+    /// The order that is changed or placed again.
+    pub order: Option<&'a Order>,
+    /// What its customer has asked for last, if that can be read.
+    pub before: Option<&'a OrderSpec>,
+}
 
 /// Returns the form for a new order.
-pub async fn placing(ui: &WebUi, entry: &str, input: &Input) -> Result<Page, Failure> {
-    let entry: &CatalogueName = &entry.parse()?;
-    let (_, offer) = catalogue::offer(&ui.live, entry, None).await?;
-    let here = path("/catalogue", entry.as_str()) + "/order";
-    let name = line("name", t!("page-order-name"), t!("page-order-name-hint"));
-    let title = t!("page-order-placing", title = offer.title.as_str());
-    Ok(page(ui, (title, &here), entry, &offer, input, name, None))
+pub fn placing(ui: &WebUi, entry: &str, input: &Input) -> Result<Option<Page>, Failure> {
+    let shop = Shop::of(ui);
+    let Some(card) = shop.card(entry) else { return Ok(None) };
+    let published = &shop.published(&card.name, None)?;
+
+    let subject = Subject { entry: &card.name, published, order: None, before: None };
+    Ok(Some(page(&shop, &subject, input)))
 }
 
 /// Returns the form that changes an order, or places it again. It shows what the customer asked for
 /// last.
 pub async fn changing(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>, Failure> {
-    let Some(order) = ui.live.one_typed::<Order>(Kind::Order, name) else { return Ok(None) };
-    let before = orders::keys(ui, &Me::of(ui)).await?.and_then(|keys| OrderSpec::of(&order, &keys));
-    let latest = catalogue::offer(&ui.live, &order.entry, None).await.ok().map(|(_, offer)| offer);
-    let offer: Arc<Offer> =
-        match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
+    let shop = Shop::of(ui);
+    let Some(order) = shop.order(name).map(|found| found.order) else { return Ok(None) };
+    let keys = orders::keys(ui, &shop.me).await?;
+    let keys = keys.filter(|_| shop.party(&order.customer, &order.provider).is_customer);
+    let before = keys.and_then(|keys| OrderSpec::of(&order, &keys));
+    before.iter().for_each(|_| ui.note_opened(&order.name));
+
+    let latest = shop.published(&order.entry, None).ok();
+    let published =
+        &match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
             Some(latest) => latest,
-            None => {
-                catalogue::offer(
-                    &ui.live,
-                    &order.entry,
-                    Some(verbund_operations::services::order::latest(&order).0),
-                )
-                .await?
-                .1
-            }
+            None => shop.published(&order.entry, Some(order.latest().0))?,
         };
 
-    let (title, here) =
-        (t!("page-order-changing", order = name), path("/orders", name) + "/change");
-    let mut page = page(
-        ui,
-        (title, &here),
-        &order.entry,
-        &offer,
-        input,
-        Field::Hidden("existing", name.to_owned()),
-        before.as_ref(),
-    );
-    if let Some(latest) = latest.filter(|latest| latest.version != offer.version) {
-        let text = t!("page-order-latest", version = latest.version.to_string());
-        page.lead.push(Block::Links(vec![Cell::link(text, here + "?latest=yes")]));
+    let subject =
+        Subject { entry: &order.entry, published, order: Some(&order), before: before.as_ref() };
+    let mut page = page(&shop, &subject, input);
+    if let Some(latest) = latest.filter(|latest| latest.offer.version != published.offer.version) {
+        let text = t!("page-order-latest", version = latest.offer.version.to_string());
+        page.head.more.push(Cell::link(text, path("/orders", name) + "/change?latest=yes"));
     }
     Ok(Some(page))
 }
 
-fn page(
-    ui: &WebUi,
-    (title, here): (String, &str),
-    entry: &CatalogueName,
-    offer: &Offer,
-    input: &Input,
-    name: Field,
-    before: Option<&OrderSpec>,
-) -> Page {
+impl Subject<'_> {
+    /// Returns the address of the form for a plan.
+    pub fn address(&self, plan: &ServicePlan) -> String {
+        match self.order {
+            None => format!("{}/order?plan={}", path("/catalogue", self.entry.as_str()), plan.name),
+            Some(order) => {
+                let latest =
+                    if *order.latest().0 == self.published.offer.version { "no" } else { "yes" };
+                format!(
+                    "{}/change?plan={}&latest={latest}",
+                    path("/orders", order.name.as_str()),
+                    plan.name
+                )
+            }
+        }
+    }
+
+    /// Returns what the user relies on: the offer, and the order as it is.
+    pub fn shown(&self, shop: &Shop<'_>, plan: Option<&ServicePlan>) -> Shown {
+        let Published { provider, offer, digest } = self.published;
+        let mut all = plan.map(|plan| conditions(offer, plan)).unwrap_or_default();
+        all.extend([
+            (t!("page-provider"), shop.called(provider)),
+            (t!("page-offer-digest"), digest.short().to_string()),
+        ]);
+
+        let own = self.before.map(|before| spec_rows(shop, before)).unwrap_or_default();
+        all.extend(own.into_iter().map(|(name, value)| (t!("page-of-order", name = name), value)));
+        Shown::of(all)
+    }
+}
+
+fn page(shop: &Shop<'_>, subject: &Subject<'_>, input: &Input) -> Page {
+    let Subject { entry, published: Published { provider, offer, digest }, order, before } =
+        *subject;
     let wanted = [Some(input.get("plan")), before.map(|before| before.plan.as_str())];
     let named = |wanted: &str| offer.plans.iter().find(|plan| plan.name.as_str() == wanted);
     // An offer has at least one plan.
     let plan = wanted.into_iter().flatten().find_map(named).unwrap_or(&offer.plans[0]);
-    let address = |plan: &ServicePlan| {
-        format!(
-            "{here}?plan={}&latest={}",
-            plan.name,
-            if input.has("latest") { "yes" } else { "no" }
-        )
-    };
 
-    let mut lead = vec![Block::Links(vec![Cell::link(
-        offer.title.as_str(),
-        path("/catalogue", entry.as_str()),
-    )])];
-    let missing = orders::missing_key(ui, &Me::of(ui), address(plan));
-    if !missing.is_empty() {
-        return Page {
-            title,
-            lead,
-            sections: vec![section("key", t!("kind-organisation-keys"), missing)],
-            ..Page::default()
-        };
+    let title = match order.filter(|order| !order.state.is_abandoned()) {
+        Some(order) => t!("page-order-changing", order = order.name.as_str()),
+        None => t!("page-order-placing", title = offer.title.as_str()),
+    };
+    let mut lead = orders::missing_key(shop.ui, &shop.me, subject.address(plan));
+    if !shop.me.has(UserRole::CloudServiceKunde) {
+        lead = vec![Block::alert(Tone::Info, t!("page-needs-customer-role"))];
+    }
+    if !lead.is_empty() {
+        return Page { title, lead, ..Page::default() };
     }
 
-    let others = offer.plans.iter().filter(|other| other.name != plan.name);
-    let others = others.map(|other| {
-        Cell::link(t!("page-order-other-plan", plan = other.name.as_str()), address(other))
+    let others = offer.plans.iter().filter(|other| other.name != plan.name).map(|other| {
+        let text = t!(
+            "page-order-other-plan",
+            plan = other.name.as_str(),
+            summary = other.summary.as_str()
+        );
+        Cell::link(text, subject.address(other))
     });
-    lead.push(Block::Facts(vec![
-        (
-            t!("column-plan"),
-            format!(
-                "{}: {}",
-                t!(
-                    "order-plan-value",
-                    plan = plan.name.as_str(),
-                    version = offer.version.to_string()
-                ),
-                plan.summary
-            )
-            .into(),
-        ),
-        (t!("offer-prices"), numbers::prices(&plan.prices).into()),
-        (t!("offer-terms"), offers::periods(offer.terms).into()),
-    ]));
-    lead.extend((offer.plans.len() > 1).then(|| Block::Links(others.collect())));
+    let chosen =
+        vec![Block::Facts(offers::rows(conditions(offer, plan))), Block::Links(others.collect())];
 
-    let is_new = matches!(name, Field::Line { .. });
     let hidden = [
         ("entry", entry.to_string()),
         ("offer", offer.version.to_string()),
+        ("digest", digest.to_string()),
         ("plan", plan.name.to_string()),
     ];
     let mut fields: Vec<Field> =
-        hidden.into_iter().map(|(name, value)| Field::Hidden(name, value)).chain([name]).collect();
-    let request = before.map(|before| before.request.clone()).unwrap_or_default();
-    fields.extend(request_fields(plan, &request));
-    let sites = ui.live.typed::<Site>(Kind::Site);
-    let chosen: std::collections::BTreeSet<String> =
-        before.iter().flat_map(|before| &before.consent).map(ToString::to_string).collect();
-    // A former member stays in the list while it is chosen. Without it, the list might be empty,
-    // which allows all sites.
-    let options = sites
-        .iter()
-        .filter(|site| site.standing.is_member() || chosen.contains(site.name.as_str()));
-    let options = options
-        .map(|site| {
-            (site.name.to_string(), format!("{} ({}, {})", site.name, site.organisation, site.land))
-        })
-        .collect();
-    fields.push(Field::Several {
-        name: "consent",
-        label: t!("page-order-consent"),
-        options,
-        chosen,
+        hidden.into_iter().map(|(name, value)| Field::Hidden(name, value)).collect();
+    fields.push(subject.shown(shop, Some(plan)).field());
+    fields.push(match order {
+        Some(order) => Field::Hidden("existing", order.name.to_string()),
+        None => {
+            let (label, hint) = (t!("page-order-name"), t!("page-order-name-hint"));
+            Field::Line { name: "name", label, hint, value: free_name(shop, entry), required: true }
+        }
     });
+    fields.extend(request_fields(
+        plan,
+        &before.map(|before| before.request.clone()).unwrap_or_default(),
+    ));
+    fields.extend((!shop.is_internet).then(|| consent_fields(shop, before)).into_iter().flatten());
 
-    let button = if is_new { t!("page-order-place") } else { t!("page-order-send-change") };
-    let blocks = vec![
-        Block::Text(t!("page-order-sealed-text")),
-        Block::Form(Form { action: "/orders".to_owned(), fields, button, ..Form::default() }),
-    ];
+    let form = Form {
+        action: REVIEW.to_owned(),
+        fields,
+        button: t!("page-order-review"),
+        ..Form::default()
+    };
+    let blocks = vec![Block::Form(form), Block::Text(t!("page-order-sealed-text"))];
     Page {
         title,
-        lead,
-        sections: vec![section("order", t!("order-request"), blocks)],
+        head: Head {
+            text: t!("page-order-first-step", provider = shop.called(provider)),
+            ..Head::default()
+        },
+        sections: vec![
+            section("plan", t!("page-your-plan"), chosen),
+            section("order", t!("page-order-details"), blocks),
+        ],
         still: true,
         ..Page::default()
     }
+}
+
+/// Suggests a name that neither an order nor a workload has.
+fn free_name(shop: &Shop<'_>, entry: &CatalogueName) -> String {
+    let own = shop.me.organisation.as_ref().map_or("", |own| own.as_str());
+    let first = format!("{:.34}", format!("{own}-{entry}")).trim_end_matches('-').to_owned();
+    let is_free = |name: &String| {
+        [Kind::Order, Kind::Workload].iter().all(|kind| shop.ui.live.version(*kind, name).is_none())
+    };
+
+    let numbered = (2..10_000).map(|number| format!("{first}-{number}"));
+    std::iter::once(first.clone()).chain(numbered).find(is_free).unwrap_or_default()
+}
+
+fn consent_fields(shop: &Shop<'_>, before: Option<&OrderSpec>) -> [Field; 2] {
+    let chosen: BTreeSet<String> =
+        before.iter().flat_map(|before| &before.consent).map(ToString::to_string).collect();
+
+    // A former member stays in the list while it is chosen. Without it, the list might be empty,
+    // which allows all sites.
+    let mut sites = shop.ui.live.typed::<Site>(Kind::Site);
+    sites.retain(|site| site.standing.is_member() || chosen.contains(site.name.as_str()));
+    let options = sites.iter().map(|site| {
+        (
+            site.name.to_string(),
+            format!("{} ({}, {})", site.name, shop.called(&site.organisation), site.land),
+        )
+    });
+
+    let label = t!("page-order-consent");
+    [
+        Field::Group(t!("page-sites")),
+        Field::Several { name: "consent", label, options: options.collect(), chosen },
+    ]
 }
 
 fn request_fields(plan: &ServicePlan, request: &OrderRequest) -> Vec<Field> {
@@ -206,7 +247,7 @@ fn request_fields(plan: &ServicePlan, request: &OrderRequest) -> Vec<Field> {
         optional("reference", t!("order-reference"), String::new(), &request.reference),
         optional("ground", t!("order-ground"), t!("page-order-ground-hint"), &request.ground),
     ];
-    parameters.chain(details).collect()
+    parameters.chain([Field::Group(t!("page-for-invoice"))]).chain(details).collect()
 }
 
 fn parameter_field(
@@ -215,10 +256,7 @@ fn parameter_field(
     required: bool,
     value: Option<&Value>,
 ) -> Field {
-    let (label, value) = (
-        parameter.title.clone().unwrap_or_else(|| name.to_owned()),
-        value.map(view::value).unwrap_or_default(),
-    );
+    let (label, value) = (title(name, Some(parameter)), value.map(view::value).unwrap_or_default());
 
     let options: Vec<(String, String)> = match parameter.kind {
         _ if !parameter.choices.is_empty() => {
@@ -254,71 +292,74 @@ fn sentence(text: &str) -> String {
     format!("{}.", heading(text.trim_end_matches('.')))
 }
 
-/// Converts the typed parameters. What is not of its type stays a text, and is refused with the
-/// allowed values.
-fn parameters(plan: &ServicePlan, form: &Input) -> Map<String, Value> {
-    let typed = plan
-        .parameters
-        .properties
-        .iter()
-        .zip(form.all(PARAMETER))
-        .filter(|(_, text)| !text.is_empty());
-    let value = |parameter: &Parameter, text: &str| match parameter.kind {
-        ParameterType::Integer => text.parse::<i64>().map_or_else(|_| json!(text), Value::from),
-        ParameterType::Boolean => text.parse::<bool>().map_or_else(|_| json!(text), Value::from),
-        ParameterType::String => json!(text),
-    };
-    typed.map(|((name, parameter), text)| (name.clone(), value(parameter, text))).collect()
+fn title(name: &str, parameter: Option<&Parameter>) -> String {
+    parameter.and_then(|one| one.title.clone()).unwrap_or_else(|| name.to_owned())
 }
 
-/// Places or changes the order of a submitted form. Returns the path of its page.
-pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let is_new = form.get("existing").is_empty();
-    let name: OrderName = form.get(if is_new { "name" } else { "existing" }).parse()?;
-    let (client, mut spec) = (&ui.client, typed_order(ui, form).await?);
-    let keys = OrderKeys::open(client).await?;
+/// Returns the plan, its prices and the terms.
+pub fn conditions(offer: &Offer, plan: &ServicePlan) -> Rows {
+    let name =
+        t!("order-plan-value", plan = plan.name.as_str(), version = offer.version.to_string());
+    let free = plan.prices.is_empty().then(|| (t!("statement-price"), t!("price-free")));
 
-    let step = if is_new {
-        match spec.place(client, &keys, &name, IfAbandoned::PlaceAgain).await? {
-            Placing::New(step) => Some(*step),
-            Placing::Exists(_) => {
-                return Err(Failure::new(t!("page-order-exists", order = name.as_str())));
-            }
-        }
-    } else {
-        let found = Found::read(client, &name).await?;
-        // The form has no fields for these.
-        let before = OrderSpec::of(&found.order, &keys).map(|before| before.request);
-        let OrderRequest { export, import, broker, .. } = before.unwrap_or_default();
-        spec.request = OrderRequest { export, import, broker, ..spec.request };
-        spec.step(client, &keys, &name, Some(&found)).await?
-    };
-
-    match step {
-        Some(step) => {
-            if let Accepted::Changed { version } = ui.write_if(step).await? {
-                ui.live.reach(Kind::Order, name.as_str(), version).await;
-            }
-        }
-        None => ui.results.tell(Tone::Info, t!("page-order-unchanged")),
-    }
-    Ok(path("/orders", name.as_str()))
+    let all = [(t!("column-plan"), format!("{name}: {}", plan.summary))].into_iter();
+    all.chain(plan.prices.iter().map(offers::price))
+        .chain(free)
+        .chain(offers::periods(offer.terms))
+        .collect()
 }
 
-async fn typed_order(ui: &WebUi, form: &Input) -> Result<OrderSpec, Failure> {
-    let (entry, version, plan) =
-        (form.get("entry").parse()?, Some(form.get("offer").parse()?), form.get("plan").parse()?);
-    let (_, offer) = catalogue::offer(&ui.client, &entry, version.as_ref()).await?;
+/// Returns a request with the titles of its parameters, and their defaults.
+pub fn request_rows(plan: Option<&ServicePlan>, request: &OrderRequest) -> Rows {
+    let values = plan.map_or_else(
+        || request.parameters.clone(),
+        |plan| catalogue::with_defaults(plan, &request.parameters),
+    );
+    let parameters = values.iter().map(|(name, value)| {
+        let text = match value {
+            Value::Bool(true) => t!("word-yes"),
+            Value::Bool(false) => t!("word-no"),
+            other => view::value(other),
+        };
+        (title(name, plan.and_then(|plan| plan.parameters.properties.get(name))), text)
+    });
 
-    let text = |field| Some(form.get(field).to_owned()).filter(|text| !text.is_empty());
-    let request = OrderRequest {
-        parameters: offer.plan(&plan).map(|plan| parameters(plan, form)).unwrap_or_default(),
-        served_authority: text("authority"),
-        leitweg_id: text("leitweg"),
-        reference: text("reference"),
-        ground: text("ground"),
-        ..OrderRequest::default()
+    let others = fact_rows(view::request(request))
+        .into_iter()
+        .filter(|(name, _)| *name != t!("offer-parameters"));
+    parameters.chain(others.map(|(name, value)| (name, value.text))).collect()
+}
+
+/// Returns everything that an order asks for.
+pub fn spec_rows(shop: &Shop<'_>, spec: &OrderSpec) -> Rows {
+    let offer = shop.published(&spec.entry, spec.version.as_ref()).ok().map(|found| found.offer);
+    let plan = offer.as_ref().and_then(|offer| offer.plan(&spec.plan));
+    let sites = if spec.consent.is_empty() { t!("order-all-sites") } else { listed(&spec.consent) };
+
+    let mut all =
+        offer.as_deref().zip(plan).map(|(offer, plan)| conditions(offer, plan)).unwrap_or_default();
+    all.extend(request_rows(plan, &spec.request));
+    all.extend((!shop.is_internet).then(|| (t!("order-consent"), sites)));
+    all
+}
+
+/// Shows two states side by side, and marks what differs.
+pub fn compared(before: &Rows, after: &Rows) -> Block {
+    let value = |all: &Rows, name: &String| {
+        all.iter().find(|(own, _)| own == name).map(|(_, value)| value.clone())
     };
-    let consent = form.all("consent").map(str::parse).collect::<Result<_, _>>()?;
-    Ok(OrderSpec { customer: None, entry, version, plan, consent, request })
+    let gone = before.iter().filter(|(name, _)| value(after, name).is_none());
+
+    let row = |(name, _): &(String, String)| {
+        let [old, new] =
+            [before, after].map(|all| value(all, name).unwrap_or_else(|| "-".to_owned()));
+        let tone = (old != new).then_some(Tone::Info);
+        vec![name.as_str().into(), old.into(), Cell { tone, ..new.into() }]
+    };
+    Block::Table(Table {
+        caption: t!("page-order-differences"),
+        head: vec![t!("page-what"), t!("page-so-far"), t!("page-afterwards")],
+        rows: after.iter().chain(gone).map(row).collect(),
+        ..Table::default()
+    })
 }

@@ -1,4 +1,4 @@
-//! The statements of a month, and the lines of one statement.
+//! The costs by month, the statements of a month, and the lines of one statement.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::OrgName;
-use verbund_model::catalogue::{Decimal, MonthlyStatement};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderName};
 use verbund_model::local::Month;
 use verbund_model::view::Kind;
 use verbund_operations::services::order::statement;
@@ -14,14 +14,15 @@ use verbund_texts::t;
 use verbund_view::{focus, numbers, orders as view};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Table};
 use crate::pages::Done;
-use crate::parts::me::Me;
-use crate::parts::{facts, listing, orders, path, search, section};
+use crate::parts::costs::{self, Sums, month_name};
+use crate::parts::shop::Shop;
+use crate::parts::{fact_rows, listing, offers, orders, path, search, section};
 use crate::server::input::Input;
 
-pub fn link(statement: &MonthlyStatement, text: String) -> Cell {
-    Cell::link(text, path("/statements", &format!("{}.{}", statement.order, statement.month)))
+pub fn address(order: &OrderName, month: Month) -> String {
+    path("/statements", &format!("{order}.{month}"))
 }
 
 /// The statements of one month.
@@ -30,123 +31,147 @@ struct Chosen {
     all: Vec<Arc<MonthlyStatement>>,
     /// All months that have statements.
     months: BTreeSet<Month>,
-    /// The totals of the user's organisation as a customer and as a provider, if it has any.
-    sums: [Option<Decimal>; 2],
 }
 
 impl Chosen {
-    fn of(ui: &WebUi, own: Option<&OrgName>, input: &Input) -> Arc<Self> {
+    fn of(shop: &Shop<'_>, own: Option<&OrgName>, input: &Input) -> Arc<Self> {
         let month = input.get("month").parse().unwrap_or_else(|_| Month::of(now()));
-        ui.live.derived(format!("statements of {own:?} in {month}"), &[Kind::Statement], || {
-            let (mut all, now) = (ui.live.typed::<MonthlyStatement>(Kind::Statement), now());
-            all.retain(|one| own.is_none_or(|own| [&one.customer, &one.provider].contains(&own)));
-            let mut months = BTreeSet::from([month]);
-            months.extend(all.iter().map(|one| one.month));
+        let key = format!("statements of {own:?} in {month} for {}", shop.key());
+
+        shop.ui.live.derived(key, &[Kind::Statement], || {
+            let mut all = shop.statements(own);
+            let months = all.iter().map(|one| one.month).chain([month]).collect();
             all.retain(|one| one.month == month);
-            let sum = |party: fn(&MonthlyStatement) -> &OrgName| {
-                let mut totals = all
-                    .iter()
-                    .filter(|one| Some(party(one)) == own)
-                    .map(|one| statement::at(one, now).total)
-                    .peekable();
-                totals.peek().is_some().then(|| totals.sum())
-            };
-            Self { month, months, sums: [sum(|one| &one.customer), sum(|one| &one.provider)], all }
+            Self { month, all, months }
         })
     }
 }
 
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let (me, now) = (Me::of(ui), now());
-    let (own, scope) = orders::scope(&me, input);
-    let Chosen { month, all, months, sums } = &*Chosen::of(ui, own, input);
-    let from = search::first_row(input);
+    let shop = Shop::of(ui);
+    let (own, scope) = orders::scope(&shop.me, input);
+    let (Chosen { month, all, months }, from) =
+        (&*Chosen::of(&shop, own, input), search::first_row(input));
 
-    let row = |stored: &Arc<MonthlyStatement>| {
-        let one = statement::at(stored, now);
-        let cells = [
-            one.entry.to_string(),
-            one.provider.to_string(),
-            one.customer.to_string(),
-            numbers::euros(one.total),
-            view::availability(&one),
-        ];
-        [link(&one, one.order.to_string())].into_iter().chain(cells.map(Cell::from)).collect()
+    let (sums, mut figures, mut sections) = (Sums::of(&shop), Vec::new(), Vec::new());
+    for (id, title, label, all) in [
+        ("costs", t!("page-costs-by-month"), t!("page-sum-customer"), &sums.costs),
+        ("revenues", t!("page-revenues-by-month"), t!("page-sum-provider"), &sums.revenues),
+    ] {
+        if own.is_some() && !all.is_empty() {
+            figures.push((label, numbers::euros(all.get(month).copied().unwrap_or_default())));
+            sections.push(section(id, title, vec![costs::chart(all, costs::list_of)]));
+        }
+    }
+    figures.push((t!("kind-statements"), all.len().to_string()));
+
+    let options =
+        months.iter().rev().map(|month| (month.to_string(), month_name(*month))).collect();
+    let choice = Field::Choice {
+        name: "month",
+        label: t!("column-month"),
+        options,
+        value: month.to_string(),
     };
-    let head = [
-        t!("column-name"),
-        t!("column-entry"),
-        t!("page-provider"),
-        t!("column-customer"),
-        t!("column-net-costs"),
-        t!("column-availability"),
+    let (action, fields) = ("/statements".to_owned(), [choice].into_iter().chain(scope).collect());
+    let filters =
+        Form { action: action.clone(), kind: FormKind::Search, fields, button: t!("page-show") };
+
+    let mut blocks = vec![
+        Block::Form(filters),
+        Block::Table(table(&shop, all.iter().skip(from).take(search::ROWS))),
     ];
-    let rows = all.iter().skip(from).take(search::ROWS).map(row).collect();
-    let table = Table {
-        caption: t!("kind-statements"),
-        head: head.into(),
-        rows,
-        empty: t!("page-no-statements"),
-    };
-
-    let mut blocks = vec![Block::Table(table)];
     blocks.extend(search::further("/statements", input, from, all.len()));
     if !all.is_empty() {
-        let sums = [t!("page-sum-customer"), t!("page-sum-provider")].into_iter().zip(sums);
-        let sums = sums.filter_map(|(label, sum)| Some((label, numbers::euros((*sum)?).into())));
-        blocks.splice(..0, own.map(|_| Block::Facts(sums.collect())));
         let fields = vec![
             Field::Hidden("month", month.to_string()),
             Field::Hidden("of", input.get("of").to_owned()),
         ];
         blocks.push(Block::Form(Form {
-            action: "/statements".to_owned(),
+            action,
             fields,
             button: t!("page-statements-csv"),
             ..Form::default()
         }));
     }
+    sections.push(section("list", t!("kind-statements"), blocks));
 
-    let options = months.iter().rev().map(|month| (month.to_string(), month.to_string())).collect();
-    let fields = [Field::Choice {
-        name: "month",
-        label: t!("column-month"),
-        options,
-        value: month.to_string(),
-    }];
-    let fields = fields.into_iter().chain(scope).collect();
-    let form = Form {
-        action: "/statements".to_owned(),
-        kind: FormKind::Search,
-        fields,
-        button: t!("page-find"),
-    };
-    let lead = vec![Block::Links(orders::areas("/statements")), Block::Form(form)];
     Page {
-        title: t!("kind-statements"),
-        lead,
-        sections: vec![section("list", month.to_string(), blocks)],
+        title: t!("page-costs-in", month = month_name(*month)),
+        head: Head { figures: offers::rows(figures), ..Head::default() },
+        lead: orders::areas(&shop.me, "/statements").into_iter().collect(),
+        sections,
         ..Page::default()
     }
 }
 
-pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
-    let stored = ui.live.one_typed::<MonthlyStatement>(Kind::Statement, name)?;
-    let one = statement::at(&stored, now());
-    let order = Cell::link(
-        t!("page-order-title", order = one.order.as_str()),
-        path("/orders", one.order.as_str()),
-    );
+fn table<'a>(shop: &Shop<'_>, all: impl Iterator<Item = &'a Arc<MonthlyStatement>>) -> Table {
+    let row = |stored: &Arc<MonthlyStatement>| {
+        let one = statement::at(stored, now());
+        let cells = [
+            shop.title(&one.entry),
+            shop.called(&one.provider),
+            shop.called(&one.customer),
+            numbers::euros(one.total),
+            view::availability(&one),
+        ];
+        [Cell::link(one.order.as_str(), address(&one.order, one.month))]
+            .into_iter()
+            .chain(cells.map(Cell::from))
+            .collect()
+    };
 
+    let head = vec![
+        t!("column-name"),
+        t!("page-service"),
+        t!("page-provider"),
+        t!("column-customer"),
+        t!("column-net-costs"),
+        t!("column-availability"),
+    ];
+    Table {
+        caption: t!("kind-statements"),
+        head,
+        rows: all.map(row).collect(),
+        empty: t!("page-no-statements"),
+    }
+}
+
+/// Returns the sums of a statement, without its parties.
+pub fn sums(one: &MonthlyStatement) -> Block {
+    let mut rows = fact_rows(view::sums(one));
+    rows.retain(|(name, _)| ![t!("page-provider"), t!("column-customer")].contains(name));
+    if let Some((_, month)) = rows.first_mut() {
+        month.text = month.text.replacen(&one.month.to_string(), &month_name(one.month), 1);
+    }
+    Block::Facts(rows)
+}
+
+pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
+    let shop = Shop::of(ui);
+    let stored = ui
+        .live
+        .one_typed::<MonthlyStatement>(Kind::Statement, name)
+        .filter(|one| shop.shows_statement(one))?;
+    let one = statement::at(&stored, now());
+
+    let head = Head {
+        figures: offers::rows([
+            (t!("column-net-costs"), numbers::euros(one.total)),
+            (t!("page-provider"), shop.called(&one.provider)),
+            (t!("column-customer"), shop.called(&one.customer)),
+        ]),
+        action: Some(Cell::link(t!("page-to-order"), path("/orders", one.order.as_str()))),
+        ..Head::default()
+    };
     let lines = Block::Table(listing(t!("page-order-costs"), view::lines(&one)));
-    let blocks = vec![facts(view::sums(&one)), lines, Block::Text(t!("page-statement-text"))];
+    let blocks = vec![sums(&one), lines, Block::Text(t!("page-statement-text"))];
+
+    let title =
+        t!("page-statement-title", order = one.order.as_str(), month = month_name(one.month));
     Some(Page {
-        title: t!(
-            "page-statement-title",
-            order = one.order.as_str(),
-            month = one.month.to_string()
-        ),
-        lead: vec![Block::Links(vec![Cell::link(t!("kind-statements"), "/statements"), order])],
+        title,
+        head,
         sections: vec![section("costs", t!("page-order-costs"), blocks)],
         ..Page::default()
     })
@@ -154,12 +179,22 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 
 /// Returns the chosen statements in the format FOCUS.
 pub async fn file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
-    let (me, now) = (Me::of(ui), now());
-    let Chosen { month, all, .. } = &*Chosen::of(ui, orders::scope(&me, form).0, form);
+    let (shop, now) = (Shop::of(ui), now());
+    let Chosen { month, all, .. } = &*Chosen::of(&shop, orders::scope(&shop.me, form).0, form);
+
+    let own = all.iter().filter(|one| shop.party(&one.customer, &one.provider).is_any());
+    let own = own.filter_map(|one| ui.live.one_typed::<Order>(Kind::Order, one.order.as_str()));
+    let requests = match orders::keys(ui, &shop.me).await? {
+        Some(keys) => {
+            statement::requests(&keys, own.inspect(|order| ui.note_opened(&order.name))).await
+        }
+        None => statement::Requests::new(),
+    };
+
     let all: Vec<MonthlyStatement> =
         all.iter().map(|one| statement::at(one, now).into_owned()).collect();
     Ok(Done::File {
         name: format!("verbund-focus-{month}.csv"),
-        content: focus::csv(&ui.live, &all).await?,
+        content: focus::csv(&ui.live, &all, &requests).await?,
     })
 }

@@ -22,6 +22,7 @@ use verbund_texts::{listed, local, t};
 use verbund_view::clusters::facts as cluster_facts;
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
 use crate::pages::sites::rules;
 use crate::pages::workloads::drain;
@@ -42,8 +43,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let cluster = ui.live.one_typed::<Cluster>(Kind::Cluster, name)?;
     let held = ui.live.one_typed::<Lease>(Kind::Lease, name);
     let mut there = runs(ui, &cluster.name);
-    let is_empty = there.rows.is_empty();
-    let more = there.rows.len().saturating_sub(SHOWN);
+    let count = there.rows.len();
+    let more = count.saturating_sub(SHOWN);
     there.rows.truncate(SHOWN);
     let mut here = vec![Block::Table(there)];
     if more > 0 {
@@ -54,12 +55,6 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let site = cluster.site.as_str();
     let is_mine =
         ui.live.one_typed::<Site>(Kind::Site, site).is_some_and(|site| Me::of(ui).operates(&site));
-    let mut links = vec![Cell::link(t!("page-site", site = site), path("/sites", site))];
-    links.extend(
-        is_mine
-            .then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name))),
-    );
-    links.push(Cell::link(t!("page-as-document"), path("/resources/clusters", name)));
     let subject = EvidenceSubject::Cluster(cluster.name.clone());
     let is_about = |about: &EvidenceSubject| *about == subject;
     let former = former_site(ui, &cluster);
@@ -69,16 +64,38 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     // The page shows the state above, and that of a former member is unknown.
     what.retain(|name| name != t!("column-standing") && name != t!("column-state"));
     let about = vec![
-        Block::Facts(vec![
-            (t!("column-state"), state(ui, &cluster, &silences)),
-            (t!("page-approved"), terms::approved(&cluster.spec).into()),
-        ]),
+        Block::Facts(vec![(t!("page-approved"), terms::approved(&cluster.spec).into())]),
         Block::Details(t!("page-technical"), vec![facts(what)]),
     ];
 
+    let usage = Reserved::read(ui).usage([&*cluster]);
+    let change = is_mine
+        .then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name)));
+    let head = Head {
+        state: Some(state(ui, &cluster, &silences)),
+        figures: vec![
+            (t!("page-workloads"), count.to_string().into()),
+            (t!("page-capacity"), Cell { bar: None, ..usage.scarcest() }),
+            (t!("column-site"), Cell::link(site, path("/sites", site))),
+        ],
+        action: (is_mine && former.is_none())
+            .then(|| Cell::link(t!("page-to-maintenance"), "#maintenance")),
+        more: change
+            .into_iter()
+            .chain([Cell::link(t!("page-as-document"), path("/resources/clusters", name))])
+            .collect(),
+        tabs: vec![
+            (t!("page-overview"), &["there", "capacity"]),
+            (t!("page-to-maintenance"), &["maintenance", "remove"]),
+            (t!("kind-evidence"), &["evidence"]),
+            (t!("page-facts"), &["facts"]),
+        ],
+        ..Head::default()
+    };
+
     let mut sections = vec![
         section("facts", t!("page-facts"), about),
-        section("capacity", t!("page-capacity"), vec![Reserved::read(ui).usage([&*cluster]).all()]),
+        section("capacity", t!("page-capacity"), vec![usage.all()]),
     ];
     sections.extend(former.is_none().then(|| drain::maintenance(ui, &cluster, is_mine)));
     sections.push(section("there", t!("page-runs-here"), here));
@@ -87,12 +104,12 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         t!("kind-evidence"),
         vec![Block::Table(evidence::evidence(ui, is_about)), rules::link(&subject)],
     ));
-    sections.extend((is_empty && is_mine).then(|| removal(name)));
-    sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));
+    sections.extend((count == 0 && is_mine).then(|| removal(name)));
     let lead = former
         .map(|standing| Block::alert(Tone::Info, t!("page-site-former", standing = standing)));
     Some(Page {
         title: t!("page-cluster", cluster = name),
+        head,
         lead: lead.into_iter().collect(),
         sections,
         ..Page::default()
@@ -250,7 +267,7 @@ pub async fn add(ui: &WebUi, site: &str, input: &Input) -> Result<Page, Failure>
 }
 
 async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failure> {
-    let name: ClusterName = input.get("name").parse()?;
+    let name: ClusterName = input.parse("name")?;
     let place = match input.get("coordinates") {
         "" => None,
         text => Some(coordinates(text).map_err(Failure::usage)?),

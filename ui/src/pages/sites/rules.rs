@@ -270,7 +270,7 @@ pub async fn one(ui: &WebUi, kind: &str, name: &str) -> Result<Page, Failure> {
         lead,
         sections,
         still: true,
-        polls: false,
+        ..Page::default()
     })
 }
 
@@ -307,7 +307,7 @@ fn saving(subject: &EvidenceSubject) -> Section {
 pub async fn rule(ui: &WebUi, id: &str) -> Result<Page, Failure> {
     let facts = view::explained(&rules::find(&ui.live, id).await?).into_iter();
     let facts = Block::Facts(facts.map(|(name, value)| (name, value.into())).collect());
-    let lead = vec![facts, Block::Links(vec![Cell::link(t!("page-rules"), "/rules")])];
+    let lead = vec![facts];
     Ok(Page { title: t!("page-rule", id = id), lead, ..Page::default() })
 }
 

@@ -16,10 +16,12 @@ use verbund_texts::{age, local, local_of, t};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Page, Table, Tone};
 use crate::pages::members::suspensions;
 use crate::pages::sites::clusters::{cordon, of_site};
 use crate::parts::me::Me;
+use crate::parts::shop::Shop;
 use crate::parts::sites::{everywhere, silences, state};
 use crate::parts::{clusters, decides, documents, evidence, exclusion, path, section, tenths};
 use crate::server::input::Input;
@@ -54,11 +56,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         None => lead.push(Block::alert(Tone::Warning, t!("page-site-says-nothing"))),
     }
 
-    sections.push(section(
-        "facts",
-        t!("page-facts"),
-        about(ui, &last, &site, site_status, reported.as_ref()),
-    ));
+    sections.push(section("facts", t!("page-facts"), about(&site, reported.as_ref())));
     sections.push(section(
         "nodes",
         t!("page-nodes"),
@@ -73,10 +71,19 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         ));
     }
 
-    let mut here = vec![Block::Table(clusters::table(ui, |of| *of == site.name))];
-    let add = Cell::link(t!("page-add-cluster"), path("/sites", name) + "/add-cluster");
-    here.extend(is_mine.then(|| Block::Links(vec![add])));
-    sections.push(section("clusters", t!("page-clusters"), here));
+    let table = clusters::table(ui, |of| *of == site.name);
+    let figures = vec![
+        (t!("page-clusters"), table.rows.len().to_string().into()),
+        (t!("page-nodes"), site_status.map_or(0, |one| one.nodes.len()).to_string().into()),
+        (
+            t!("column-organisation"),
+            Cell::link(
+                Shop::of(ui).called(&site.organisation),
+                path("/people", site.organisation.as_str()),
+            ),
+        ),
+    ];
+    sections.push(section("clusters", t!("page-clusters"), vec![Block::Table(table)]));
     sections.extend(is_mine.then(|| clusters::maintenance_of(ui, &site)));
     let is_about = |subject: &EvidenceSubject| match subject {
         EvidenceSubject::Site(about) => *about == site.name,
@@ -100,15 +107,32 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     ));
     sections.extend(suspensions::of(ui, &Member::Site(site.name.clone()), site.standing));
 
-    let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/sites", name))];
-    links.extend(
-        is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Site, name))),
-    );
-    if is_member && decides(ui) {
-        links.push(Cell::link(t!("page-exclude-this"), format!("/exclusion?site={}", site.name)));
-    }
-    sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));
-    Some(Page { title: t!("page-site", site = name), lead, sections, ..Page::default() })
+    let all = [
+        (is_mine, t!("page-add-cluster"), path("/sites", name) + "/add-cluster"),
+        (is_mine, t!("page-change-this"), documents::editing(Kind::Site, name)),
+        (true, t!("page-as-document"), path("/resources/sites", name)),
+        (
+            is_member && decides(ui),
+            t!("page-exclude-this"),
+            format!("/exclusion?site={}", site.name),
+        ),
+    ];
+    let mut more: Vec<Cell> =
+        all.into_iter().filter(|one| one.0).map(|(_, text, to)| Cell::link(text, to)).collect();
+    let head = Head {
+        state: site_status.map(|one| state(ui, &last.status, one, &silences(ui))),
+        figures,
+        action: is_mine.then(|| more.remove(0)),
+        more,
+        tabs: vec![
+            (t!("page-clusters"), &["clusters", "maintenance"]),
+            (t!("page-nodes"), &["nodes", "lines"]),
+            (t!("kind-evidence"), &["evidence", "findings"]),
+            (t!("page-facts"), &["facts", "suspension"]),
+        ],
+        ..Head::default()
+    };
+    Some(Page { title: t!("page-site", site = name), head, lead, sections, ..Page::default() })
 }
 
 /// Returns which site reported the data, and how long ago.
@@ -125,24 +149,11 @@ fn complaints(reported: &Status) -> Option<Block> {
     (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-site-says"), lines })
 }
 
-fn about(
-    ui: &WebUi,
-    last: &LastStatus,
-    site: &Site,
-    site_status: Option<&SiteStatus>,
-    reported: Option<&(Millis, Status)>,
-) -> Vec<Block> {
+fn about(site: &Site, reported: Option<&(Millis, Status)>) -> Vec<Block> {
     let mut rows = vec![
-        (
-            t!("column-organisation"),
-            Cell::link(site.organisation.as_str(), path("/people", site.organisation.as_str())),
-        ),
         (t!("column-land"), site.land.to_string().into()),
         (t!("column-standing"), standing(&serde_json::json!(site.standing)).into()),
     ];
-    rows.extend(site_status.map(|site_status| {
-        (t!("column-state"), state(ui, &last.status, site_status, &silences(ui)))
-    }));
     let windows = placing::maintenance(&site.maintenance);
     rows.extend((!windows.is_empty()).then(|| (t!("page-windows"), windows.join("\n").into())));
 

@@ -11,8 +11,11 @@ use verbund_operations::status::{StatusIssue, assess, stops_writes, to_prove, ve
 use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Page, Section, Table, Tone};
+use crate::html::{Block, Cell, Head, Page, Section, Table, Tone};
+use crate::pages::services::home;
+use crate::parts::health::{Assessed, Health};
 use crate::parts::me::Me;
+use crate::parts::shop::Shop;
 use crate::parts::status::{line, urgent};
 use crate::parts::waiting::ToDo;
 use crate::parts::{blocked, clusters, exceptions, health, path, reviews, section, sites};
@@ -35,29 +38,58 @@ pub async fn page(ui: &WebUi) -> Page {
     let (to_do, me, all_losses) = (ToDo::read(ui).await, Me::of(ui), ui.live.losses());
 
     let mut lead: Vec<Block> = urgent(&to_do.waiting).into_iter().collect();
+    let mut state = None;
     // Nothing is known to be all right while an exclusion waits for signatures, the state is old,
     // or it has not arrived.
     if !ui.live.is_old() && ui.live.is_known() && (lead.is_empty() || !issues.is_empty()) {
-        lead.extend(answer(&issues, &all_losses));
+        let (verdict, blocks) = answer(&issues, &all_losses);
+        state = Some(verdict);
+        lead.extend(blocks);
     }
+    lead.extend(home::news(&Shop::of(ui)));
     let is_mine = |name: &WorkloadName| {
         let workload = ui.live.one_typed::<Workload>(Kind::Workload, name.as_str());
         workload.is_some_and(|workload| me.runs_workloads_of() == Some(&workload.organisation))
     };
     lead.extend(exceptions::rejected(ui, is_mine));
 
+    let workloads = health::all(ui).await.unwrap_or_default();
+    let head = Head { state, ..head(&me, &last.status, &workloads, &to_do) };
+
     let mut sections = to_do.sections();
-    sections.extend(own_workloads(ui, &me).await);
+    sections.extend(own_workloads(&me, workloads));
     sections.extend(own_clusters(ui, &me));
     sections.push(sites::everywhere(ui, &last.status));
     sections.extend(losses(ui, &all_losses, &last.status));
     sections.extend(activity(ui));
-    Page { title, lead, sections, ..Page::default() }
+    Page { title, head, lead, sections, ..Page::default() }
+}
+
+fn head(me: &Me, status: &Status, workloads: &[Assessed], to_do: &ToDo) -> Head {
+    let share = |part: usize, all: usize| t!("page-part-of", part = part, all = all);
+    let running = workloads.iter().filter(|one| one.health >= Health::NoStandby).count();
+    let members: Vec<_> = status.sites.iter().filter(|site| site.standing.is_member()).collect();
+    let answering =
+        members.iter().filter(|site| status.silence_of_site(&site.site).is_none()).count();
+
+    let action = if !to_do.mine.is_empty() {
+        Cell::link(t!("page-do-what-waits"), "/todo")
+    } else if me.runs_workloads_of().is_some() {
+        Cell::link(t!("page-new-workload"), "/new")
+    } else {
+        Cell::link(t!("page-show-workloads"), "/workloads")
+    };
+    let figures = vec![
+        (t!("page-workloads-running"), Cell::link(share(running, workloads.len()), "/workloads")),
+        (t!("page-sites-answering"), Cell::link(share(answering, members.len()), "/sites")),
+        (t!("page-waiting-me"), Cell::link(to_do.mine.len().to_string(), "/todo")),
+    ];
+    Head { figures, action: Some(action), ..Head::default() }
 }
 
 /// Returns whether everything is all right, with the issues. It is not if the loss of a site would
 /// stop workloads.
-fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
+fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> (Cell, Vec<Block>) {
     let needed: Vec<&SiteName> =
         losses.iter().filter(|loss| !loss.can_be_lost).map(|loss| &loss.site).collect();
     let (tone, title) = match verdict(issues) {
@@ -72,7 +104,7 @@ fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
     issues.sort_by_key(|issue| (!issue.is_error(), !issue.is_about_workloads));
     let mut lines: Vec<Cell> = issues.into_iter().map(line).collect();
     if !needed.is_empty() && tone != Tone::Bad {
-        lines.push(Cell::link(t!("page-sites-needed", sites = listed(needed)), "/#losses"));
+        lines.push(Cell::link(t!("page-sites-needed", sites = listed(needed)), "/overview#losses"));
     }
 
     let rest = lines.split_off(lines.len().min(SHOWN));
@@ -80,16 +112,17 @@ fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
         let title = t!("page-more", count = lines.len());
         Block::Details(title.clone(), vec![Block::Alert { tone: Tone::Warning, title, lines }])
     };
-    [Block::Alert { tone, title, lines }]
-        .into_iter()
-        .chain((!rest.is_empty()).then(|| more(rest)))
-        .collect()
+    let first =
+        (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-to-know"), lines });
+    (
+        Cell::marked(tone, title),
+        first.into_iter().chain((!rest.is_empty()).then(|| more(rest))).collect(),
+    )
 }
 
 /// Counts the workloads that the user runs, by state.
-async fn own_workloads(ui: &WebUi, me: &Me) -> Option<Section> {
+fn own_workloads(me: &Me, mut all: Vec<Assessed>) -> Option<Section> {
     let organisation = me.runs_workloads_of()?;
-    let mut all = health::all(ui).await.ok()?;
     all.retain(|one| one.workload.organisation == *organisation);
     let mut links = health::counts(&all, &format!("/workloads?org={organisation}&"));
     links.push(Cell::link(t!("page-new-workload"), "/new"));

@@ -9,6 +9,7 @@ use verbund_texts::{local_of, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page};
+use crate::html::{Head, Tone};
 use crate::parts::me::Me;
 use crate::parts::{path, reviews, section};
 use crate::server::input::Input;
@@ -21,12 +22,14 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
 
     let workload = change.workload.to_string();
     let state = if change.closed { t!("page-change-closed") } else { t!("page-change-open") };
-    let mut rows = vec![
+    let figures = vec![
         (t!("column-workload"), Cell::link(workload.as_str(), path("/workloads", &workload))),
-        (t!("page-what"), reviews::cause(ui, &change.description).into()),
         (t!("column-created"), local_of(&resource.metadata.created).into()),
-        (t!("column-state"), state.into()),
     ];
+    let state = Cell::marked(if change.closed { Tone::Good } else { Tone::Info }, state);
+    let head = Head { state: Some(state), figures, ..Head::default() };
+
+    let mut rows = vec![(t!("page-what"), reviews::cause(ui, &change.description).into())];
     if !change.review.is_empty() {
         rows.push((t!("page-review"), change.review.into()));
     }
@@ -49,7 +52,7 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         };
         sections.push(section("close", t!("page-close-change"), vec![Block::Form(form)]));
     }
-    Ok(Some(Page { title: name.to_owned(), sections, ..Page::default() }))
+    Ok(Some(Page { title: name.to_owned(), head, sections, ..Page::default() }))
 }
 
 /// Closes a change with its review.

@@ -185,8 +185,7 @@ pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
         t!("page-drain-moving"),
         vec![Block::Text(t!("plan-each-alone")), table(&moving)],
     ));
-    let (title, lead) =
-        (t!("page-drain-title", cluster = name), vec![Block::Links(vec![Cell::link(name, here)])]);
+    let (title, lead) = (t!("page-drain-title", cluster = name), Vec::new());
     // The page is not updated, since every update would plan each copy again.
     Ok(Page { title, lead, sections, still: true, ..Page::default() })
 }

@@ -30,7 +30,7 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let (state, mut sections) = shown.unwrap_or_else(none);
     sections.push(workloads::runs(ui, placement.as_ref()));
     sections.push(section("past", t!("page-drills"), vec![Block::Table(past(ui, name))]));
-    let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))]), state];
+    let lead = vec![state];
     let title = t!("page-move-title", what = t!("page-drill"), workload = name);
     Ok(Some(Page { title, lead, sections, ..Page::default() }))
 }

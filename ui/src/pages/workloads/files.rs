@@ -14,7 +14,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     let overview = Overview::read(&ui.client, &name.parse()?, None).await?;
     let here = path("/workloads", name);
 
-    let mut lead = vec![Block::Links(vec![Cell::link(name, here.as_str())])];
+    let mut lead = Vec::new();
     lead.extend(files::nothing(&overview).map(Block::Text));
     lead.extend(files::notes(&overview).into_iter().map(|text| Block::alert(Tone::Warning, text)));
 
@@ -40,6 +40,6 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
         lead,
         sections,
         still: true,
-        polls: false,
+        ..Page::default()
     })
 }

@@ -6,13 +6,18 @@ use verbund_model::view::Kind;
 use verbund_texts::{listed, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Table};
 use crate::parts::health::{self, Assessed, Health};
-use crate::parts::me::Me;
+use crate::parts::shop::Shop;
 use crate::parts::{path, search, section};
 use crate::server::input::Input;
 
-pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
+pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
+    let shop = Shop::of(ui);
+    if !shop.has_workloads() {
+        return Ok(None);
+    }
+
     let mut all = health::all(ui).await?;
     let (is_first, wanted) = (all.is_empty(), input.get("q").to_lowercase());
     all.retain(|one| fits(ui, one, input, &wanted));
@@ -55,10 +60,16 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         from,
         all.len(),
     ));
-    let new = Me::of(ui).runs_workloads_of().map(|_| Cell::link(t!("page-new-workload"), "/new"));
-    let lead = vec![Block::Links(counts.into_iter().chain(new).collect()), filters(ui, input)];
+    let action = shop.me.runs_workloads_of().map(|_| Cell::link(t!("page-new-workload"), "/new"));
+    let lead = vec![Block::Links(counts), filters(ui, input)];
     let sections = vec![section("list", caption, blocks.collect())];
-    Ok(Page { title: t!("page-workloads"), lead, sections, ..Page::default() })
+    Ok(Some(Page {
+        title: t!("page-workloads"),
+        head: Head { action, ..Head::default() },
+        lead,
+        sections,
+        ..Page::default()
+    }))
 }
 
 fn copies(one: &Assessed) -> impl Iterator<Item = &PlacedCopy> {
@@ -118,7 +129,7 @@ fn filters(ui: &WebUi, input: &Input) -> Block {
         choice("org", t!("column-organisation"), t!("page-any"), names(Kind::Organisation)),
         choice(
             "sort",
-            t!("page-order"),
+            t!("page-sorting"),
             t!("page-worst-first"),
             vec![("name".to_owned(), t!("page-by-name"))],
         ),

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use verbund_agent_core::{ClusterEvent, LogLine, LogQuery, Question};
 use verbund_api::wire::Answers;
+use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
 use verbund_operations::workloads::{logs, query};
@@ -11,8 +12,11 @@ use verbund_texts::{naive, t};
 use verbund_view::{clean_line, events};
 
 use crate::WebUi;
+use crate::html::Head;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Tone};
 use crate::pages::Done;
+use crate::pages::gone;
+use crate::parts::shop::Shop;
 use crate::parts::{failed, listing, path, search, section};
 use crate::server::input::Input;
 
@@ -21,11 +25,14 @@ const LINES: u32 = 200;
 /// The names of the filters.
 const FILTERS: [&str; 3] = ["q", "cluster", "container"];
 
-pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
-    let (workload, here): (WorkloadName, _) = (name.parse()?, path("/workloads", name) + "/output");
+pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>, Failure> {
+    let Some(workload) = Shop::of(ui).workload(name).map(|one| one.name.clone()) else {
+        return Ok(None);
+    };
+    let (client, here) = (ui.writer().await?, path("/workloads", name) + "/output");
     let events = Question::Events(workload.clone());
     let (wrote, noted) =
-        tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
+        tokio::join!(ask(&client, &workload), query::ask::<ClusterEvent>(&client, &events, None));
 
     let sections = vec![
         section(
@@ -47,25 +54,20 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
         format!("{here}?{other}"),
     );
 
-    let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name)), other])];
+    let (title, head) =
+        (t!("page-output-of", workload = name), Head { action: Some(other), ..Head::default() });
     // Each update asks the agents again, so there are none unless the user follows.
-    Ok(Page {
-        title: t!("page-output-of", workload = name),
-        lead,
-        sections,
-        still: !follows,
-        polls: follows,
-    })
+    Ok(Some(Page { title, head, sections, still: !follows, polls: follows, ..Page::default() }))
 }
 
 /// Returns the lines that pass the filters, as a file.
 pub async fn file(ui: &WebUi, name: &str, input: &Input) -> Result<Done, Failure> {
-    let workload: &WorkloadName = &name.parse()?;
-    let content = text(&ask(ui, workload).await?, input).into_bytes();
+    let workload = &Shop::of(ui).workload(name).ok_or_else(gone)?.name;
+    let content = text(&ask(&ui.writer().await?, workload).await?, input).into_bytes();
     Ok(Done::File { name: format!("{workload}.log"), content })
 }
 
-async fn ask(ui: &WebUi, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
+async fn ask(client: &Client, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
     let query = LogQuery {
         workload: workload.clone(),
         pod: None,
@@ -74,7 +76,7 @@ async fn ask(ui: &WebUi, workload: &WorkloadName) -> Result<Answers<LogLine>, Fa
         since: None,
         previous: false,
     };
-    query::ask(&ui.client, &Question::Logs(query), None).await
+    query::ask(client, &Question::Logs(query), None).await
 }
 
 /// Returns the lines that pass the filters, each with its time and source.

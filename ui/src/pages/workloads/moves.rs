@@ -33,7 +33,6 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
     let request = request(name, input)?;
     let mut page = Page {
         title: t!("page-move-title", what = verb(request.how), workload = name),
-        lead: vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])],
         ..Page::default()
     };
 

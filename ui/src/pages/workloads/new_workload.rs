@@ -158,8 +158,18 @@ fn content(ui: &WebUi, input: &Input, manifests: &str) -> Result<(&'static str, 
     }
     match parsed(t!("page-manifests"), manifests)? {
         none if none.is_empty() => Err(Failure::usage(t!("page-manifests-missing"))),
-        manifests => Ok(("manifests", manifests.into())),
+        manifests => {
+            Ok(("manifests", manifests.into_iter().map(without_default_namespace).collect()))
+        }
     }
+}
+
+/// Tools write `namespace: default` where their user has named none. A workload has its own.
+fn without_default_namespace(mut manifest: Value) -> Value {
+    if let Some(metadata) = manifest.get_mut("metadata").and_then(Value::as_object_mut) {
+        metadata.retain(|name, value| name != "namespace" || *value != "default");
+    }
+    manifest
 }
 
 /// Shows the preview of the workload. If that fails, returns the form with the error and the
@@ -175,7 +185,7 @@ pub async fn look(ui: &WebUi, input: &Input) -> Page {
 }
 
 fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure> {
-    let name: WorkloadName = input.get("name").parse()?;
+    let name: WorkloadName = input.parse("name")?;
     if ui.live.one(Kind::Workload, name.as_str()).is_some() {
         return Err(Failure::usage(t!("page-workload-exists", workload = name.as_str())));
     }
@@ -210,4 +220,19 @@ fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure
     Ok(
         json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec }),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_default_namespace_is_dropped() {
+        let manifest = |namespace| json!({ "metadata": { "name": "a", "namespace": namespace } });
+        assert_eq!(
+            without_default_namespace(manifest("default")),
+            json!({ "metadata": { "name": "a" } })
+        );
+        assert_eq!(without_default_namespace(manifest("akte")), manifest("akte"));
+    }
 }

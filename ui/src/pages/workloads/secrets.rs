@@ -78,7 +78,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
         ),
     ];
 
-    let mut lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])];
+    let mut lead = Vec::new();
     lead.extend(explain_copies(all.iter().map(AsRef::as_ref)).map(Block::Text));
     if let Some(described) = ui.live.one_typed::<Workload>(Kind::Workload, name) {
         let unused = all
@@ -101,7 +101,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
 pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Failure> {
     let request = Request {
         workload: workload.parse()?,
-        name: form.get("name").parse()?,
+        name: form.parse("name")?,
         values: Values::New,
         sites: Vec::new(),
         delegate: None,

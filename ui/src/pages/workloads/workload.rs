@@ -7,16 +7,19 @@ use verbund_client::{Move, from_resource};
 use verbund_errors::phrase;
 use verbund_machine::planner::{ClusterReport, Report};
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{ChangeKind, ChangeTicket, CopyRole, Incident, Placement, Workload};
+use verbund_model::resource::{
+    ChangeKind, ChangeTicket, CopyRole, Incident, Placement, UserRole, Workload,
+};
 use verbund_model::view::Kind;
 use verbund_operations::resource::deletion;
 use verbund_operations::workloads::{placing, unconfirmed, volumes, why};
-use verbund_texts::{local_of, t};
+use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Table, Tone};
 use crate::pages::workloads::moves::verb;
-use crate::parts::me::Me;
+use crate::parts::health::{self, Assessed};
+use crate::parts::shop::Shop;
 use crate::parts::sites::silences;
 use crate::parts::workloads::runs;
 use crate::parts::{
@@ -28,16 +31,17 @@ use crate::server::input::Input;
 const EVENTS: usize = 30;
 
 pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
-    let Some(resource) = ui.live.one(Kind::Workload, name) else { return Ok(None) };
-    let workload: Workload = from_resource(&resource)?;
+    let shop = Shop::of(ui);
+    let Some(workload) = shop.workload(name) else { return Ok(None) };
     let placement: Option<Placement> =
         ui.live.one(Kind::Placement, name).map(|resource| from_resource(&resource)).transpose()?;
     let report = ui.client.why(&workload.name).await.map(|read| read.value);
     let standby = standby::show(ui, &workload, report.as_ref()).await?;
-    let is_mine = Me::of(ui).runs_workloads_of() == Some(&workload.organisation);
+    let is_mine = shop.me.runs_workloads_of() == Some(&workload.organisation);
 
-    let mut sections =
-        vec![runs(ui, placement.as_ref()), ways(ui, &workload, placement.as_ref(), is_mine)];
+    let moves = if is_mine { moves(ui, &workload, placement.as_ref()) } else { Vec::new() };
+    let mut sections = vec![runs(ui, placement.as_ref())];
+    sections.extend((!shop.me.is_visitor).then(|| ways(&workload, moves.clone(), is_mine)));
     sections.extend(placement.as_ref().and_then(|placement| timeline::show(ui, placement)));
     sections.push(standby);
     // The rest of the page is useful even if no site answers.
@@ -56,6 +60,9 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     if is_mine {
         links.push(Cell::link(t!("page-change-this"), documents::editing(Kind::Workload, name)));
         links.push(Cell::link(t!("page-secrets"), path("/workloads", name) + "/secrets"));
+    }
+    if is_mine && shop.me.has(UserRole::CloudServiceAnbieter) {
+        links.push(Cell::link(t!("page-offer-this"), format!("/offer?workload={}", workload.name)));
     }
     about.push(Block::Links(links));
     about.extend((is_mine && !workload.deleting).then(|| delete_form(name)));
@@ -91,19 +98,54 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
             lines: vec![Cell::link(t!("page-review-due"), "/todo#reviews")],
         });
     }
-    let here = path("/workloads", name);
+
+    let head = head(ui, &workload, placement.as_ref(), moves.into_iter().next()).await?;
+    Ok(Some(Page { title: name.to_owned(), head, lead, sections, ..Page::default() }))
+}
+
+/// `first_move` is the most fitting one that the user may start.
+async fn head(
+    ui: &WebUi,
+    workload: &Arc<Workload>,
+    placement: Option<&Placement>,
+    first_move: Option<Cell>,
+) -> Result<Head, Failure> {
+    let Assessed { health, detail, .. } = health::one(ui, workload).await?;
+    let at = |role| {
+        let copies = placement.iter().flat_map(|placement| &placement.copies);
+        Cell::from(listed(copies.filter(|copy| copy.role == role).map(|copy| &copy.cluster)))
+    };
+
+    let here = path("/workloads", workload.name.as_str());
     let files = workload
         .spec
         .copies_files()
         .then(|| Cell::link(t!("column-files"), format!("{here}/files")));
     let output = Cell::link(t!("page-output"), format!("{here}/output"));
-    lead.push(Block::Links([output].into_iter().chain(files).collect()));
-    Ok(Some(Page { title: name.to_owned(), lead, sections, ..Page::default() }))
+    let mut buttons = first_move.into_iter().chain([output]).chain(files);
+
+    Ok(Head {
+        state: Some(Cell::marked(health.tone(), health.text())),
+        text: detail.map(|detail| heading(&detail)).unwrap_or_default(),
+        figures: vec![
+            (t!("column-runs"), at(CopyRole::Active)),
+            (t!("column-standby"), at(CopyRole::Standby)),
+            (t!("column-organisation"), Shop::of(ui).called(&workload.organisation).into()),
+        ],
+        action: buttons.next(),
+        more: buttons.collect(),
+        tabs: vec![
+            (t!("page-overview"), &["runs", "timeline", "ways"]),
+            (t!("column-standby"), &["standby"]),
+            (t!("page-placement"), &["why"]),
+            (t!("page-order-history"), &["history"]),
+            (t!("page-facts"), &["facts"]),
+        ],
+    })
 }
 
-/// Returns the links to the moves that are possible now, the most fitting one first, and to past
-/// drills.
-fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine: bool) -> Section {
+/// Returns the links to the moves that are possible now, the most fitting one first.
+fn moves(ui: &WebUi, workload: &Workload, placement: Option<&Placement>) -> Vec<Cell> {
     let here = path("/workloads", workload.name.as_str());
     let (copies, silences) =
         (placement.map_or(&[][..], |placement| &placement.copies), silences(ui));
@@ -114,7 +156,7 @@ fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine:
     let way = |how: Move, text| Cell::link(text, format!("{here}/move?how={}", how.as_str()));
     let has_standby = copies.iter().any(|copy| copy.role == CopyRole::Standby);
     let mut links = Vec::new();
-    if is_mine && answers {
+    if answers {
         links.push(way(Move::Relocate, verb(Move::Relocate)));
         let home = placement.and_then(|placement| placement.home.as_ref());
         let home = home.filter(|home| {
@@ -128,10 +170,14 @@ fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine:
         );
         links.extend(has_standby.then(|| way(Move::Drill, verb(Move::Drill))));
     }
-    links.extend(
-        (is_mine && (has_standby || !answers)).then(|| way(Move::Failover, verb(Move::Failover))),
-    );
-    links.push(Cell::link(t!("page-drills"), format!("{here}/drill")));
+    links.extend((has_standby || !answers).then(|| way(Move::Failover, verb(Move::Failover))));
+    links
+}
+
+/// Offers the moves, and past drills.
+fn ways(workload: &Workload, mut links: Vec<Cell>, is_mine: bool) -> Section {
+    links
+        .push(Cell::link(t!("page-drills"), path("/workloads", workload.name.as_str()) + "/drill"));
 
     let organisation = workload.organisation.to_string();
     let text = if is_mine {
@@ -249,8 +295,8 @@ pub async fn confirm_stopped(ui: &WebUi, name: &str, form: &Input) -> Result<Str
         return Err(Failure::usage(t!("page-not-vouched")).remedy(t!("page-tick")));
     }
 
-    let (workload, cluster) = (name.parse()?, form.get("cluster").parse()?);
-    let epoch = form.get("epoch").parse()?;
+    let (workload, cluster) = (name.parse()?, form.parse("cluster")?);
+    let epoch = form.parse("epoch")?;
     ui.write_if(unconfirmed::confirm_stopped(workload, cluster, epoch)).await?;
     ui.live.hurry();
     Ok(format!("/workloads/{name}"))

@@ -13,6 +13,7 @@ mod restarts;
 mod rules;
 mod screenshots;
 mod setup;
+mod sign_in;
 mod update;
 
 use std::process::ExitCode;
@@ -42,6 +43,7 @@ enum Scenario {
     Failover(failover::Options),
     Demo(demo::Options),
     Screenshots(screenshots::Options),
+    SignIn(sign_in::Options),
 }
 
 #[tokio::main]
@@ -50,7 +52,8 @@ async fn main() -> ExitCode {
 }
 
 async fn run(scenario: &Scenario) -> Result<()> {
-    let needs_root = !matches!(scenario, Scenario::Update(_) | Scenario::Screenshots(_));
+    let needs_root =
+        !matches!(scenario, Scenario::Update(_) | Scenario::Screenshots(_) | Scenario::SignIn(_));
     if needs_root && !may_run("a run on real clusters")? {
         return Ok(());
     }
@@ -67,6 +70,7 @@ async fn run(scenario: &Scenario) -> Result<()> {
         Scenario::AgentChart(options) => agent_chart::run(options).boxed_local(),
         Scenario::Failover(options) => failover::run(options).boxed_local(),
         Scenario::Screenshots(options) => screenshots::run(options.clone()).boxed_local(),
+        Scenario::SignIn(options) => sign_in::run(options).boxed_local(),
         // Ctrl-C is the normal end of the demo.
         Scenario::Demo(options) => return demo::run(options).await,
     };

@@ -2,7 +2,7 @@
 //! narrow, for a federation of three sites that it starts itself. With axe-core, it also prints
 //! accessibility problems.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
@@ -12,10 +12,8 @@ use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, TEMPLATE};
 use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
 
-/// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as
-/// narrow.
-const WIDTHS: [u32; 2] = [1280, 320];
-const MANUAL_WIDTHS: [u32; 2] = [1440, 390];
+/// Widths of a screen and of a telephone, in pixels.
+const WIDTHS: [u32; 2] = [1440, 390];
 const MAIN_PAGES: [&str; 6] =
     ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
@@ -111,14 +109,30 @@ impl Camera {
                     let theme = if dark { "dark" } else { "light" };
                     let name = format!("{name}-{language}-{theme}-{width}.png");
                     std::fs::write(self.out.join(&name), self.browser.picture(true).await?)?;
-                    if let Some(axe) = &self.axe {
-                        self.found += check(&self.browser, axe, &name).await?;
-                    }
+                    self.check(&name).await?;
                 }
             }
         }
 
         self.pages += pages.len();
+        Ok(())
+    }
+
+    /// Prints and counts the problems that axe finds on the open page, in each of its tabs.
+    async fn check(&mut self, name: &str) -> Result<()> {
+        let Some(axe) = &self.axe else { return Ok(()) };
+        let tabs =
+            self.browser.run("return document.querySelectorAll('#frame-tabs a').length").await?;
+
+        for tab in 0..tabs.as_u64().unwrap_or(0).max(1) {
+            self.browser
+                .run(&format!("document.querySelectorAll('#frame-tabs a')[{tab}]?.click()"))
+                .await?;
+            for problem in self.browser.barriers(axe).await? {
+                println!("{name}, tab {tab}: {problem}");
+                self.found += 1;
+            }
+        }
         Ok(())
     }
 
@@ -128,7 +142,7 @@ impl Camera {
             self.browser.go("/").await?;
             self.browser.click(&format!("[name=language][value={language}]")).await?;
             for (width, page) in
-                MANUAL_WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page)))
+                WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page)))
             {
                 self.browser.appear(width, false).await?;
                 self.browser.go(page).await?;
@@ -180,6 +194,7 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
         "/",
         "/workloads",
         "/new",
+        "/offer",
         "/new?from=chart",
         "/todo",
         "/search?q=melde",
@@ -228,6 +243,8 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     camera.take(&Ui::start(&federation.cli, "s1").await?, "", &pages).await?;
     let theirs = [
         "/",
+        "/catalogue",
+        "/statements",
         "/catalogue/postgresql",
         "/catalogue/postgresql/order?plan=s",
         "/orders/melde-db",
@@ -328,18 +345,4 @@ fn named(page: &str) -> String {
         page.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
     let name = name.trim_matches('-');
     if name.is_empty() { "overview".to_owned() } else { name.to_owned() }
-}
-
-/// Prints the problems that axe finds on the open page, and returns their number.
-async fn check(browser: &Browser, axe: &str, page: &str) -> Result<usize> {
-    browser.run(axe).await?;
-    let rules = r#"["wcag2a","wcag2aa","wcag21a","wcag21aa","wcag22aa","best-practice"]"#;
-    let script = format!(
-        "const done = arguments[0]; axe.run(document, {{ runOnly: {rules} }}).then((found) => \
-         done(found.violations.map((one) => [one.id, one.help, one.nodes[0].html])))"
-    );
-    let found = browser.run_async(&script).await?;
-    let all = found.as_array().map(Vec::as_slice).unwrap_or_default();
-    all.iter().for_each(|one: &Value| println!("{}: {one}", Path::new(page).display()));
-    Ok(all.len())
 }

@@ -4,7 +4,13 @@ use verbund_model::Hash;
 use super::*;
 
 fn by(owner: KeyOwner) -> Author {
-    Author { key: KeyId(Hash([0xab; 32])), owner: Some(owner), number: None, display_name: None }
+    Author {
+        key: KeyId(Hash([0xab; 32])),
+        owner: Some(owner),
+        number: None,
+        display_name: None,
+        subject: None,
+    }
 }
 
 fn listed() -> Listed {

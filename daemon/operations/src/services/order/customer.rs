@@ -8,15 +8,16 @@ use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
+use verbund_machine::ORDER_HISTORY;
 use verbund_model::catalogue::{OfferVersion, Order, OrderName, OrderState, OrderStep};
-use verbund_model::{CatalogueName, OrgName, PlanName, SiteName};
+use verbund_model::{CatalogueName, Hash, OrgName, PlanName, SiteName};
 use verbund_texts::{listed, t};
 
 use super::key::OrderKeys;
 use super::request::OrderRequest;
 use super::sealed::Place;
-use super::{Found, change, latest};
-use crate::services::catalogue;
+use super::{Found, change};
+use crate::services::catalogue::{self, Published};
 
 /// An order as its customer writes it.
 #[derive(Clone, Deserialize, JsonSchema)]
@@ -27,6 +28,8 @@ pub struct OrderSpec {
     pub entry: CatalogueName,
     /// Without it, the order's version, or the entry's for a new order.
     pub version: Option<OfferVersion>,
+    /// The digest of the offer that the customer has seen. Without it, the offer as it is now.
+    pub offer: Option<Hash>,
     pub plan: PlanName,
     #[serde(default)]
     pub consent: BTreeSet<SiteName>,
@@ -37,6 +40,7 @@ pub struct OrderSpec {
 /// The fields of an order that its customer changes. `None` keeps what they asked for last.
 pub struct Patch {
     pub version: Option<OfferVersion>,
+    pub offer: Option<Hash>,
     pub plan: Option<PlanName>,
     pub consent: Option<BTreeSet<SiteName>>,
     pub request: Option<OrderRequest>,
@@ -67,11 +71,12 @@ impl OrderSpec {
     /// Returns what the customer asked for last, or `None` if the keys cannot open it.
     #[must_use]
     pub fn of(order: &Order, keys: &OrderKeys) -> Option<Self> {
-        let (version, plan, request) = latest(order);
+        let (version, plan, request) = order.latest();
         Some(Self {
             customer: Some(order.customer.clone()),
             entry: order.entry.clone(),
             version: Some(version.clone()),
+            offer: None,
             plan: plan.clone(),
             consent: order.consent.clone(),
             request: keys.request(order, request)?,
@@ -85,12 +90,13 @@ impl OrderSpec {
             return Err(conflict(t!("order-has-ended", order = order.name.as_str())));
         }
 
-        let (version, plan, request) = latest(order);
+        let (version, plan, request) = order.latest();
         let request = patch.request.or_else(|| keys.request(order, request));
         Ok(Self {
             customer: Some(order.customer.clone()),
             entry: order.entry.clone(),
             version: patch.version.or_else(|| Some(version.clone())),
+            offer: patch.offer,
             plan: patch.plan.unwrap_or_else(|| plan.clone()),
             consent: patch.consent.unwrap_or_else(|| order.consent.clone()),
             request: request.ok_or_else(|| conflict(t!("portal-request-needed")))?,
@@ -123,8 +129,15 @@ impl OrderSpec {
                 && (self.version.is_none() || self.version == now.version)
         };
         order.customer == keys.organisation
-            && latest(order).2.recipients.contains_key(&order.provider)
+            && order.latest().2.recipients.contains_key(&order.provider)
             && Self::of(order, keys).is_some_and(is_same)
+    }
+
+    /// Returns true if this differs from an order in nothing but the sites. The provider is then not
+    /// asked.
+    #[must_use]
+    pub fn changes_only_consent(&self, order: &Order, keys: &OrderKeys) -> bool {
+        Self { consent: order.consent.clone(), ..self.clone() }.is_that_of(order, keys)
     }
 
     /// Returns the step that places a new order. Unlike [`Self::step`], it never changes one.
@@ -199,7 +212,8 @@ impl OrderSpec {
                 return Err(conflict(t!("order-has-ended", order = name.as_str())));
             }
             Some(order) if self.is_that_of(order, keys) => return Ok(None),
-            Some(order) if order.provider_excluded => {
+            // The customer's consent is not the provider's to give.
+            Some(order) if order.provider_excluded && !self.changes_only_consent(order, keys) => {
                 return Err(conflict(t!(
                     "order-provider-excluded",
                     provider = order.provider.as_str()
@@ -208,8 +222,13 @@ impl OrderSpec {
             other => other,
         };
 
-        let version = self.version.as_ref().or(running.map(|order| latest(order).0));
-        let (offered_by, offer) = catalogue::offer(client, &self.entry, version).await?;
+        let version = self.version.as_ref().or(running.map(|order| order.latest().0));
+        let Published { provider: offered_by, offer, digest } =
+            catalogue::published(client, &self.entry, version).await?;
+        if self.offer.is_some_and(|shown| shown != digest) {
+            return Err(conflict(t!("order-offer-changed", entry = self.entry.as_str())));
+        }
+
         let faults = match offer.plan(&self.plan) {
             Some(plan) => self.request.faults(plan),
             None => vec![t!(
@@ -223,12 +242,23 @@ impl OrderSpec {
             return Err(Failure::new(problem).of_kind(ProblemKind::Invalid));
         }
 
-        let provider = running.map_or(&offered_by, |order| &order.provider);
-        let request = Place::request(name, customer).seal(client, provider, &self.request).await?;
+        // Before this format, the log can neither compare offers, nor change only the sites.
+        let is_recent = client.has_format(ORDER_HISTORY).await?;
+        let request = match running {
+            Some(order) if is_recent && self.changes_only_consent(order, keys) => {
+                order.latest().2.clone()
+            }
+            _ => {
+                let provider = running.map_or(&offered_by, |order| &order.provider);
+                Place::request(name, customer).seal(client, provider, &self.request).await?
+            }
+        };
+
         let (version, plan, consent) =
             (offer.version.clone(), self.plan.clone(), self.consent.clone());
+        let offer = is_recent.then_some(digest);
         let step = match running {
-            Some(_) => OrderStep::Change { version, plan, consent, request },
+            Some(_) => OrderStep::Change { version, plan, consent, request, offer },
             None => OrderStep::Place {
                 customer: customer.clone(),
                 entry: self.entry.clone(),
@@ -236,6 +266,7 @@ impl OrderSpec {
                 plan,
                 consent,
                 request,
+                offer,
             },
         };
 

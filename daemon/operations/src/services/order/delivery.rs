@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use rand::distr::{Alphanumeric, SampleString as _};
 use schemars::JsonSchema;
@@ -10,6 +11,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::{Offer, ServicePlan};
+use verbund_model::resource::SealedSecret;
 use verbund_model::resource::Workload;
 use verbund_model::view::{API_VERSION, Kind};
 use verbund_model::{CatalogueName, PlanName, SecretName, WorkloadName};
@@ -98,6 +100,31 @@ pub(super) struct Jobs {
 
 /// The values of a workload's secrets, by secret and key.
 pub(super) type Secrets = BTreeMap<SecretName, BTreeMap<String, String>>;
+
+/// Returns a delivery that copies a workload for each order. Each order gets random values for all
+/// secrets, and its own DNS names. Its customer gets both.
+#[must_use]
+pub fn outline(entry: &CatalogueName, template: &Workload, secrets: &[Arc<SealedSecret>]) -> Value {
+    let (mut set, mut values, mut access) = (Vec::new(), json!({}), json!({}));
+
+    for (number, name) in template.spec.names.iter().enumerate() {
+        let at = format!("/spec/names/{number}/host");
+        set.push(json!({ "at": at, "order": "name", "suffix": format!("-{}", name.host) }));
+        access[if number == 0 { "host".to_owned() } else { format!("host-{}", number + 1) }] =
+            json!({ "at": at });
+    }
+    for secret in secrets.iter().filter(|one| template.spec.secrets.contains(&one.name)) {
+        for key in &secret.sealed.keys {
+            values[secret.name.as_str()][key] = json!("random");
+            let name =
+                if access[key].is_null() { key.clone() } else { format!("{}-{key}", secret.name) };
+            access[name] = json!({ "secret": format!("{}/{key}", secret.name) });
+        }
+    }
+    access["namespace"] = json!({ "text": "{order}" });
+
+    json!({ "entry": entry, "workload": template.name, "set": set, "secrets": values, "access": access })
+}
 
 impl Delivery {
     pub fn read(path: &Path) -> Result<Self, Failure> {

@@ -6,7 +6,8 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, now};
 use verbund_identity::Precondition;
 use verbund_model::Accepted;
-use verbund_model::catalogue::{Order, OrderName, OrderState, OrderStep, OrderTerms};
+use verbund_model::catalogue::{Decimal, Order, OrderName, OrderState, OrderStep, Unit};
+use verbund_model::local::Month;
 use verbund_model::resource::Millis;
 use verbund_texts::t;
 
@@ -30,7 +31,7 @@ pub enum Request {
 pub enum Effect {
     /// The order ends before it was provided.
     Withdraws,
-    /// The service stops after the periods of the order's [`terms`].
+    /// The service stops after the periods of the order's version: see [`outlook`].
     GivesNotice,
     /// No period applies, because the provider is excluded.
     EndsAtOnce,
@@ -120,9 +121,39 @@ pub async fn submit(
     Ok(client.write_if(step).await?)
 }
 
-/// Returns the minimum term, the notice period and the retention of the version that was ordered.
-pub async fn terms(lists: &impl Lists, order: &Order) -> Result<OrderTerms, Failure> {
-    Ok(catalogue::offer(lists, &order.entry, Some(&order.version)).await?.1.terms)
+/// What follows if one side gives notice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outlook {
+    /// When the service stops. `None` if it does at once.
+    pub stops: Option<Millis>,
+    /// When the provider deletes the data.
+    pub deleted: Millis,
+    /// The monthly price until the service stops. Usage comes on top.
+    pub remaining: Decimal,
+}
+
+/// Returns what notice at `now` would mean for an active order.
+pub async fn outlook(lists: &impl Lists, order: &Order, now: Millis) -> Result<Outlook, Failure> {
+    let (_, offer) = catalogue::offer(lists, &order.entry, Some(&order.version)).await?;
+    let price = offer.plan(&order.plan).and_then(|plan| plan.price(Unit::Month));
+    let end = offer.terms.end(order.activated.unwrap_or(now), now);
+
+    Ok(Outlook {
+        stops: (end > now).then_some(end),
+        deleted: end + offer.terms.retention(),
+        remaining: cost_between(price.unwrap_or_default(), now, end),
+    })
+}
+
+/// Returns what the statements charge for a monthly price between two times.
+#[must_use]
+pub fn cost_between(monthly: Decimal, from: Millis, to: Millis) -> Decimal {
+    let months = std::iter::successors(Some(Month::of(from)), |month| Some(month.plus(1)));
+    let cost = |month: Month| {
+        let served = to.min(month.end()).saturating_sub(from.max(month.start()));
+        Decimal::ratio(served.into(), (month.end() - month.start()).into()).times_in_cents(monthly)
+    };
+    months.take_while(|month| month.start() < to).map(cost).sum()
 }
 
 #[cfg(test)]
@@ -162,6 +193,15 @@ mod tests {
             assert_eq!(Effect::of(&order, &Request::End, 10), end, "{order:?}");
             assert_eq!(Effect::of(&order, &Request::ReleaseData, 10), release, "{order:?}");
         }
+    }
+
+    #[test]
+    fn remaining_costs_count_parts_of_months() {
+        let (february, price) = ("2027-02".parse::<Month>().unwrap(), Decimal::whole(80));
+        let middle = february.start() + (february.end() - february.start()) / 2;
+
+        assert_eq!(cost_between(price, middle, february.plus(2).end()), Decimal::whole(200));
+        assert_eq!(cost_between(price, middle, middle), Decimal::ZERO);
     }
 
     #[test]

@@ -25,7 +25,7 @@ use super::key::OrderKeys;
 use super::request::{Artifact, OrderRequest};
 use super::sealed::{Access, Place};
 use super::transfer::{Parcel, add_images, is_within, pull_logins};
-use super::{Due, Found, latest, step_word};
+use super::{Due, Found, step_word};
 use crate::cache::lists::Lists as _;
 use crate::services::catalogue;
 use crate::workloads::{placing, secret};
@@ -206,7 +206,7 @@ impl Provider<'_> {
                     Failure::new(line).remedy(t!("client-deadline", seconds = PATIENCE.as_secs()))
                 );
             }
-            if line != told {
+            if line != told && !reason.is_empty() {
                 (self.tell)(&line);
                 told = line;
             }
@@ -219,7 +219,7 @@ impl Provider<'_> {
     /// Sets the service up, or changes it.
     async fn provide(self, found: &mut Found, keys: &OrderKeys) -> Result<Progress, Failure> {
         let order = found.order.clone();
-        let (version, plan, sealed) = latest(&order);
+        let (version, plan, sealed) = order.latest();
         let (_, offer) = catalogue::offer(self.client, &order.entry, Some(version)).await?;
         let (Some(plan), Some(request)) = (offer.plan(plan), keys.request(&order, sealed)) else {
             return self.decline(found, t!("order-unreadable")).await;
@@ -263,12 +263,26 @@ impl Provider<'_> {
         let access = self.delivery.access(&document, &secrets);
 
         // Passwords are stored in the order before the workload gets them, so that a restart does
-        // not invent others.
-        if order.access.is_none() || access != before {
-            set_access(self.client, found, &access).await?;
+        // not invent others. Values that the customer uses stay until the change is made.
+        let mut early = access.clone();
+        early.extend(before.clone().into_iter().filter(|_| !is_new));
+        if order.access.is_none() || early != before {
+            set_access(self.client, found, &early).await?;
+        }
+
+        // Refusing a change gives the workload a new version. So if the order is still the same
+        // after that version was read, this cannot apply a change that was rolled back.
+        if !is_new && let Some(read) = self.client.get(Kind::Workload, order.name.as_str()).await? {
+            document["metadata"]["resourceVersion"] = json!(read.value.metadata.resource_version);
+            if Found::read(self.client, &order.name).await?.version != found.version {
+                return Ok(Progress::Waits(String::new()));
+            }
         }
         if let Some(reason) = self.start(&order.name, &document, &secrets).await? {
             return Ok(Progress::Waits(reason));
+        }
+        if access != early {
+            set_access(self.client, found, &access).await?;
         }
 
         if let Some(from) = import {

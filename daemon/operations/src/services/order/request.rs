@@ -127,7 +127,8 @@ pub fn allowed_values(parameter: &Parameter) -> String {
 }
 
 /// Checks the form of a Leitweg-ID and its two check digits (ISO 7064, mod 97-10).
-fn is_leitweg_id(text: &str) -> bool {
+#[must_use]
+pub fn is_leitweg_id(text: &str) -> bool {
     let is_digits = |part: &str| part.bytes().all(|b| b.is_ascii_digit());
     let (coarse, fine, check) = match text.split('-').collect::<Vec<_>>()[..] {
         [coarse, check] => (coarse, None, check),

@@ -48,6 +48,11 @@ impl<'a> Place<'a> {
         Self { order: &order.name, customer: &order.customer, part: "access" }
     }
 
+    #[must_use]
+    pub const fn message(order: &'a Order) -> Self {
+        Self { order: &order.name, customer: &order.customer, part: "message" }
+    }
+
     fn context(self, federation: &FederationId) -> Vec<u8> {
         format!("{federation}\n{}\n{}\n{}", self.order, self.customer, self.part).into_bytes()
     }
@@ -111,6 +116,12 @@ impl OrderKeys {
     #[must_use]
     pub fn access(&self, order: &Order) -> Option<Access> {
         self.opened(Place::access(order), order.access.as_ref()?)
+    }
+
+    /// Opens a message about an incident.
+    #[must_use]
+    pub fn message(&self, order: &Order, part: &SealedPart) -> Option<String> {
+        self.opened(Place::message(order), part)
     }
 
     /// Replaces the sealed parts of an order's resource by their content, as far as they can be

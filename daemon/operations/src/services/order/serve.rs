@@ -19,6 +19,7 @@ use verbund_texts::t;
 use super::Due;
 use super::fulfil::{Progress, Provider};
 use crate::cache::mirror::Mirror;
+use crate::patience::until_answered;
 
 /// Orders that are worked on at the same time.
 const MAX_RUNNING: usize = 8;
@@ -34,10 +35,19 @@ struct Attempt {
 }
 
 impl Provider<'_> {
-    /// Fails only at the start, if the recipe does not fit. Later failures are reported, and the
-    /// order is tried again.
+    /// Waits for the federation, and then fails if the recipe does not fit. Later failures are
+    /// reported, and the order is tried again.
     pub async fn serve(self) -> Result<Infallible, Failure> {
-        let own = self.check().await?.organisation;
+        // Asks for the passphrase before anything else needs the key.
+        self.client.author().await?;
+        tokio::select! {
+            never = self.client.follow_sites() => Ok(never),
+            failed = self.check_and_work() => failed,
+        }
+    }
+
+    async fn check_and_work(self) -> Result<Infallible, Failure> {
+        let own = until_answered(|| self.check(), self.tell).await?.organisation;
         (self.tell)(&t!(
             "delivery-serving",
             entry = self.delivery.entry.as_str(),

@@ -35,6 +35,9 @@ pub(super) fn of(document: &FileDocument, name: &str, requested: &RequestedChang
         && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] = &commands[..]
     {
         notes.extend(catalogue::stays_draft(name, *schema_version, document));
+        notes.extend(
+            catalogue::doubts(document).into_iter().map(|doubt| format!("{name}: {doubt}")),
+        );
     }
 
     if let RequestedChange::Workload(described) = requested {

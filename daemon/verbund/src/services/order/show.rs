@@ -1,16 +1,19 @@
 //! Shows services, orders and statements, with what the stored resources lack.
 
+use std::collections::BTreeSet;
+use verbund_operations::services::order::history::{self, Message};
+
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now, say};
-use verbund_model::catalogue::{MonthlyStatement, Order};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderEvent, OrderName};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::services::catalogue::facts::FactSources;
 use verbund_operations::services::order::key::OrderKeys;
-use verbund_operations::services::order::statement;
-use verbund_texts::{happened, t};
+use verbund_operations::services::order::statement::{self, Requests};
+use verbund_texts::{happened, local, t};
 use verbund_view::{Table, clean_text, focus, offers, orders};
 
 use crate::output::print_bytes;
@@ -68,6 +71,7 @@ async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failu
     Ok(Some(
         clean_text(&format!("{}\n{}\n\n", offer.title, offer.summary))
             + &offers::service(offer, &facts).render()
+            + &format!("\n{}\n", t!("offer-digest", digest = entry.digest.to_string()))
             + &section(&t!("offer-plans"), &offers::plans(offer))
             + &section(&t!("offer-service-level"), &offers::service_level(offer, &facts))
             + &section(&t!("page-provider"), &offers::provider(offer, &facts)),
@@ -77,19 +81,25 @@ async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failu
 async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
     let keys = keys(client, order).await;
     let mut text = with_requests(order, keys.as_ref());
-    if let Some(access) = keys.and_then(|keys| keys.access(order)) {
-        let mut table = Table::plain();
-        access.into_iter().for_each(|(name, value)| table.row(vec![name, value]));
-        text += &section(&t!("order-access"), &table);
+    match keys.as_ref().map(|keys| keys.access(order)) {
+        Some(Some(access)) => {
+            let mut table = Table::plain();
+            access.into_iter().for_each(|(name, value)| table.row(vec![name, value]));
+            text += &section(&t!("order-access"), &table);
+        }
+        Some(None) => {}
+        None => text += &format!("\n{}\n", t!("order-is-sealed")),
     }
 
-    let mut open = Table::plain();
-    let selector = format!("spec.workload={}", order.name);
-    let incidents =
-        client.selected(Kind::Incident, &selector, |one: &Incident| !one.resolved).await?;
-    incidents.iter().for_each(|one| open.row(vec![one.name.to_string(), happened(&one.reason)]));
-    if !incidents.is_empty() {
-        text += &section(&t!("offer-incidents"), &open);
+    let events = history::read(client, &order.name).await?;
+    text += &incidents(client, order, &events, keys.as_ref()).await?;
+
+    let mut steps = Table::plain();
+    for event in events.iter().filter(|event| event.message.is_none()) {
+        steps.row(vec![local(event.at), author(event), orders::event(event)]);
+    }
+    if events.iter().any(|event| event.message.is_none()) {
+        text += &section(&t!("order-history"), &steps);
     }
 
     let all = client
@@ -100,6 +110,33 @@ async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
     Ok(all.last().map_or_else(|| text.clone(), |last| format!("{text}\n{}", costs(last))))
 }
 
+fn author(event: &OrderEvent) -> String {
+    format!("{}/{}", event.organisation, event.author)
+}
+
+/// Describes the open incidents of an order, with the messages that the keys can open.
+async fn incidents(
+    client: &Client,
+    order: &Order,
+    events: &[OrderEvent],
+    keys: Option<&OrderKeys>,
+) -> Result<String, Failure> {
+    let selector = format!("spec.workload={}", order.name);
+    let open = client.selected(Kind::Incident, &selector, |one: &Incident| !one.resolved).await?;
+
+    let mut table = Table::plain();
+    for incident in &open {
+        table.row(vec![incident.name.to_string(), happened(&incident.reason)]);
+        for Message { event, text, .. } in
+            history::conversation(order, events, &incident.name, keys)
+        {
+            let said = text.map(|text| format!("{} {}: {text}", local(event.at), author(event)));
+            said.into_iter().for_each(|said| table.row(vec![String::new(), said]));
+        }
+    }
+    Ok(if open.is_empty() { String::new() } else { section(&t!("offer-incidents"), &table) })
+}
+
 fn costs(stored: &MonthlyStatement) -> String {
     let statement = statement::at(stored, now());
     format!("{}\n{}", orders::sums(&statement).render(), orders::lines(&statement).render())
@@ -107,6 +144,20 @@ fn costs(stored: &MonthlyStatement) -> String {
 
 /// Prints statements in the format FOCUS.
 pub async fn print_csv(client: &Client, resources: &[Resource]) -> Result<(), Failure> {
-    let statements = resources.iter().map(from_resource).collect::<Result<Vec<_>, _>>()?;
-    print_bytes(&focus::csv(client, &statements).await?)
+    let statements =
+        resources.iter().map(from_resource).collect::<Result<Vec<MonthlyStatement>, _>>()?;
+
+    // The order key needs the passphrase, and scripts that only read do not have one.
+    let mut requests = Requests::new();
+    if client.can_sign_unattended()
+        && let Ok(keys) = OrderKeys::open(client).await
+    {
+        let named: BTreeSet<&OrderName> = statements.iter().map(|one| &one.order).collect();
+        let orders =
+            client.selected(Kind::Order, "", |one: &Order| named.contains(&one.name)).await?;
+        requests = statement::requests(&keys, orders.into_iter()).await;
+    } else if !statements.is_empty() {
+        say(&t!("statements-without-requests"));
+    }
+    print_bytes(&focus::csv(client, &statements, &requests).await?)
 }

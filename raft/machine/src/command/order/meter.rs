@@ -10,12 +10,14 @@ use verbund_model::catalogue::{
 use verbund_model::local::Month;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{CopyPhase, CopyRole, Incident, Millis, PlacedCopy};
+use verbund_model::view::Kind;
 use verbund_model::{
-    Accepted, Command, Refusal, SiteName, UnitName, WorkloadName, WrittenResource,
+    Accepted, ClusterName, Command, Refusal, SiteName, UnitName, WorkloadName, WrittenResource,
 };
 
 use crate::command::offer_form::between;
 use crate::command_context::{CommandContext, Decision, invalid, within};
+use crate::format::{GAPS_ARE_UNMEASURED, ORDER_HISTORY};
 use crate::index::Due;
 use crate::limits::{CLOSING_BATCH, MAX_PRICES, MAX_STATEMENT_LINES, PLANNED_DOWNTIME};
 use crate::object::{Object, label};
@@ -64,6 +66,7 @@ impl CommandContext<'_> {
             return;
         }
 
+        let measures_agents = self.state.format() >= GAPS_ARE_UNMEASURED;
         let mut names = BTreeSet::new();
         let mut add = |workload: &WorkloadName| {
             names.extend(orders.sharing.of(workload).update(workload.clone()))
@@ -73,7 +76,11 @@ impl CommandContext<'_> {
                 Object::Order(held) => add(&held.value.name),
                 Object::Workload(held) => add(&held.value.name),
                 Object::Secret(held) => add(&held.value.workload),
+                Object::Consent(held) if measures_agents => add(&held.value.workload),
                 Object::Placement(held) => add(&held.value.workload),
+                Object::Lease(held) if measures_agents => {
+                    self.state.index.copies.of(&held.value.cluster).iter().for_each(&mut add)
+                }
                 Object::Presence(held) => {
                     self.state.workloads_at(&held.value.site).for_each(|name| add(&name))
                 }
@@ -87,6 +94,17 @@ impl CommandContext<'_> {
         }
 
         names.iter().for_each(|name| self.settle_meter(name));
+    }
+
+    /// Updates the meters of the orders on a cluster whose agent has lost or regained it.
+    pub(crate) fn settle_meters_at(&mut self, cluster: &ClusterName) {
+        if self.state.format() < GAPS_ARE_UNMEASURED {
+            return;
+        }
+        for workload in self.state.index.copies.of(cluster) {
+            let orders = self.state.index.orders.sharing.of(&workload).update(workload);
+            orders.iter().for_each(|name| self.settle_meter(name));
+        }
     }
 
     fn settle_meter(&mut self, name: &OrderName) {
@@ -212,11 +230,23 @@ impl CommandContext<'_> {
             |before: &Meter| before.version == order.version && before.health != Health::Unmeasured;
         let is_measured =
             self.state.workload(workload).is_some() || before.is_some_and(was_measured);
-        match (is_measured, self.state.copies_of(workload).iter().any(is_up)) {
+
+        let mut ready = self.state.copies_of(workload).iter().filter(|copy| is_up(copy)).peekable();
+        match (is_measured, ready.peek().is_some()) {
             (false, _) => Health::Unmeasured,
-            (true, true) => Health::Up,
             (true, false) => Health::Down,
+            (true, true) if ready.any(|copy| self.is_observed(&copy.cluster)) => Health::Up,
+            (true, true) => Health::Unknown,
         }
+    }
+
+    /// Returns false if the last report about a cluster's copies may be out of date, because its
+    /// agent does not answer or cannot reach the cluster.
+    fn is_observed(&self, name: &ClusterName) -> bool {
+        let is_silent = self.state.lease(name).is_some_and(|lease| !lease.value.open);
+        let seen = self.state.cluster(name).and_then(|cluster| cluster.value.observation.as_ref());
+        self.state.format() < GAPS_ARE_UNMEASURED
+            || (!is_silent && seen.is_none_or(|seen| seen.ready))
     }
 
     /// Returns until when downtime is planned. A change or move of a running service allows some; a
@@ -234,9 +264,22 @@ impl CommandContext<'_> {
             {
                 self.now + PLANNED_DOWNTIME
             }
+            C::Order { .. } | C::GiveConsent { .. } | C::WithdrawConsent { .. }
+                if before.health == Health::Up && self.moves_or_restarts() =>
+            {
+                self.now + PLANNED_DOWNTIME
+            }
             C::SubmitVerdict { .. } | C::PlanNext { .. } | C::Failover { .. } => 0,
             _ => before.planned_until,
         }
+    }
+
+    /// Returns true if this entry has moved a workload for a new consent, or has rolled one back.
+    fn moves_or_restarts(&self) -> bool {
+        let has = |kind| self.events.iter().any(|event| event.object.kind() == kind);
+        let moves = has(Kind::Consent) && has(Kind::Placement);
+        let restarts = has(Kind::Workload) && has(Kind::Change);
+        self.state.format() >= ORDER_HISTORY && (moves || restarts)
     }
 
     /// Fails if the running statement could not take the lines of another plan.
@@ -393,6 +436,7 @@ impl CommandContext<'_> {
                 .iter()
                 .for_each(|incident| self.delete::<Incident>(incident));
         }
+        self.forget_history(name);
         self.delete::<Order>(name);
         self.forget_versions(&order.entry);
     }

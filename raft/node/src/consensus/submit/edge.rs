@@ -66,8 +66,10 @@ impl Edge {
         }
 
         let key = envelope.key;
-        let registered = &state.key(&key).ok_or(Refusal::UnknownKey { key })?.value;
-        if registered.revoked || self.directive_store.distrusts_key(&key) {
+        let registered = state.author_key(&key, self.local.clock.now());
+        let registered = registered.ok_or(Refusal::UnknownKey { key })?;
+        let mut keys = [key, state.lender_of(&key)].into_iter();
+        if registered.revoked || keys.any(|key| self.directive_store.distrusts_key(&key)) {
             return Err(Refusal::KeyRevoked { key });
         }
 

@@ -48,7 +48,7 @@ impl Provider<'_> {
         let resource = read.ok_or_else(|| resource::none(Kind::Workload, name.as_str()))?.value;
         match self.seal(&from_resource(&resource)?, secrets, false).await {
             Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => {
-                return Ok(Some(t!("waiting-not-placeable")));
+                return Ok(Some(t!("order-waits-for-cluster")));
             }
             sealed => sealed?,
         }
@@ -70,6 +70,9 @@ impl Provider<'_> {
         }
 
         let runs = active.peek().is_some() && active.all(is_ready);
+        if placement.copies.is_empty() {
+            return Ok(Some(t!("order-waits-for-cluster")));
+        }
         Ok((!runs).then(|| placing::line(&placement, &silences)))
     }
 

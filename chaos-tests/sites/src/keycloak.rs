@@ -1,0 +1,104 @@
+//! A real Keycloak on loopback, with the realm of the manual.
+
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use serde_json::{Value, json};
+use verbund_kit::Ports;
+use verbund_testbed::{Process, run, until_blocking};
+
+const REALM: &str = include_str!("../../../deploy/keycloak/realm.json");
+/// The password of all people, and the secret of all clients.
+pub const PASSWORD: &str = "nur-zum-testen-0123456789";
+const START: Duration = Duration::from_mins(10);
+
+#[derive(Debug)]
+pub struct Keycloak {
+    port: u16,
+    _process: Option<Process>,
+}
+
+impl Keycloak {
+    /// Chooses the port, so that a portal can name it.
+    pub fn new() -> Result<Self> {
+        Ok(Self { port: Ports::free()?, _process: None })
+    }
+
+    #[must_use]
+    pub fn issuer(&self) -> String {
+        self.url("realms/kiel")
+    }
+
+    /// Its host differs from the portal's, so that browsers treat the two as different sites.
+    fn url(&self, path: &str) -> String {
+        format!("http://localhost:{}/{path}", self.port)
+    }
+
+    /// Starts the Keycloak in `home` with a new database. `users` are in the form of its exports.
+    pub fn start(self, home: &Path, portal_url: &str, users: Value, log: &Path) -> Result<Self> {
+        let (data, mut realm) = (home.join("data"), serde_json::from_str::<Value>(REALM)?);
+        if data.exists() {
+            std::fs::remove_dir_all(&data)?;
+        }
+        realm["users"] = users;
+        std::fs::create_dir_all(data.join("import"))?;
+        std::fs::write(data.join("import/kiel-realm.json"), realm.to_string())?;
+
+        let mut command = Command::new(home.join("bin/kc.sh"));
+        command.args(["start-dev", "--http-host=127.0.0.1", "--cache=local", "--import-realm"]);
+        command.arg(format!("--http-port={}", self.port));
+        command.envs([("PORTAL_URL", portal_url), ("KC_BOOTSTRAP_ADMIN_USERNAME", "admin")]);
+        command.envs(
+            ["PORTAL_SECRET", "PROGRAM_SECRET", "KC_BOOTSTRAP_ADMIN_PASSWORD"]
+                .map(|name| (name, PASSWORD)),
+        );
+        let process = Process::spawn("Keycloak", &mut command, log)?;
+
+        until_blocking("Keycloak", START, || {
+            self.administrator().with_context(|| process.log_tail())
+        })?;
+        Ok(Self { _process: Some(process), ..self })
+    }
+
+    /// Returns an access token of the realm's program.
+    pub fn program(&self) -> Result<String> {
+        self.token(
+            "kiel",
+            &format!(
+                "grant_type=client_credentials&client_id=einkauf-programm&client_secret={PASSWORD}"
+            ),
+        )
+    }
+
+    fn administrator(&self) -> Result<String> {
+        self.token(
+            "master",
+            &format!("grant_type=password&client_id=admin-cli&username=admin&password={PASSWORD}"),
+        )
+    }
+
+    fn token(&self, realm: &str, form: &str) -> Result<String> {
+        let answer =
+            self.call(&format!("realms/{realm}/protocol/openid-connect/token"), &["--data", form])?;
+        let answer: Value = serde_json::from_str(&answer)?;
+        Ok(answer["access_token"].as_str().context("the answer has no token")?.to_owned())
+    }
+
+    pub fn disable(&self, user: &str) -> Result<()> {
+        let (token, body) = (self.administrator()?, json!({ "enabled": false }).to_string());
+        self.call(
+            &format!("admin/realms/kiel/users/{user}"),
+            &["--oauth2-bearer", &token, "-X", "PUT", "--json", &body],
+        )
+        .map(drop)
+    }
+
+    fn call(&self, path: &str, options: &[&str]) -> Result<String> {
+        run(Command::new("curl")
+            .args(["--silent", "--show-error", "--fail-with-body", "--noproxy", "*"])
+            .args(options)
+            .arg(self.url(path)))
+    }
+}

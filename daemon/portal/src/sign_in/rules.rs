@@ -1,0 +1,143 @@
+//! Turns the claims of a token into roles.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::Value;
+use verbund_client::failure::Failure;
+use verbund_machine::limits::MAX_SIGN_IN_WORKLOADS;
+use verbund_model::resource::{SignIn, UserRole};
+use verbund_operations::members::sign_in::Grant;
+use verbund_texts::{listed, t};
+use verbund_view::orders::value as text;
+
+#[derive(Clone, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Rule {
+    /// Each claim must have this value, or be a list with it.
+    claims: BTreeMap<String, Value>,
+    /// Without any, the rule only opens the catalogue.
+    #[serde(default)]
+    pub roles: BTreeSet<UserRole>,
+    /// The workloads for the role `softwarebetreiber`. A name may end in `*`.
+    #[serde(default)]
+    workloads: BTreeSet<String>,
+}
+
+/// Fails with the first rule that would not do what it seems to say.
+pub fn check(rules: &[Rule]) -> Result<(), Failure> {
+    if rules.is_empty() {
+        return Err(Failure::new(t!("portal-empty", field = "signIn.rules")));
+    }
+
+    let most = rules.iter().map(|rule| rule.workloads.len()).max().unwrap_or(0);
+    if most as u64 > MAX_SIGN_IN_WORKLOADS {
+        return Err(too_many_workloads());
+    }
+
+    for (number, rule) in rules.iter().enumerate() {
+        let is_single = |value: &Value| !(value.is_null() || value.is_array() || value.is_object());
+        let fault = if rule.claims.is_empty() || !rule.claims.values().all(is_single) {
+            t!("sign-in-rule-claims")
+        } else if !rule.roles.iter().all(|role| SignIn::ROLES.contains(role)) {
+            t!("sign-in-rule-roles", roles = listed(SignIn::ROLES.map(UserRole::as_str)))
+        } else if rule.roles.contains(&UserRole::Softwarebetreiber) == rule.workloads.is_empty()
+            || !rule.workloads.iter().all(|name| SignIn::is_pattern(name))
+        {
+            t!("sign-in-rule-workloads")
+        } else {
+            continue;
+        };
+        return Err(Failure::new(format!("signIn.rules[{number}]: {fault}")));
+    }
+    Ok(())
+}
+
+pub fn too_many_workloads() -> Failure {
+    Failure::new(t!("sign-in-rule-too-many", most = MAX_SIGN_IN_WORKLOADS))
+}
+
+/// Returns a claim. A name with points may also be a path, such as `realm_access.roles`.
+fn claim<'a>(claims: &'a Value, name: &str) -> &'a Value {
+    claims.get(name).unwrap_or_else(|| name.split('.').fold(claims, |value, part| &value[part]))
+}
+
+/// Adds up what the matching rules give. `None` if there is none.
+pub fn grant(rules: &[Rule], claims: &Value) -> Option<Grant> {
+    // Some providers send numbers and booleans as texts.
+    let has = |(name, wanted): (&String, &Value)| {
+        let found = claim(claims, name);
+        let values = found.as_array().map_or(std::slice::from_ref(found), Vec::as_slice);
+        values.iter().any(|one| !one.is_null() && text(one) == text(wanted))
+    };
+
+    let mut matching = rules.iter().filter(|rule| rule.claims.iter().all(has)).peekable();
+    matching.peek()?;
+    Some(matching.fold(Grant::default(), |mut grant, rule| {
+        grant.roles.extend(&rule.roles);
+        grant.workloads.extend(rule.workloads.iter().cloned());
+        grant
+    }))
+}
+
+/// Returns the values of the claims that rules name, for the log.
+pub fn named_claims(rules: &[Rule], claims: &Value) -> String {
+    let names: BTreeSet<&String> = rules.iter().flat_map(|rule| rule.claims.keys()).collect();
+    listed(names.into_iter().map(|name| format!("{name}={:.500}", claim(claims, name).to_string())))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    fn rules(all: Value) -> Vec<Rule> {
+        from_value(all).unwrap()
+    }
+
+    #[test]
+    fn roles_of_all_matching_rules_add_up() {
+        let all = rules(json!([
+            {"claims": {"groups": "/einkauf", "email_verified": true}, "roles": ["cloud-service-kunde"]},
+            {"claims": {"realm_access.roles": "betrieb"}, "roles": ["softwarebetreiber"], "workloads": ["kfz-*"]},
+            {"claims": {"groups": "/alle"}},
+        ]));
+        let roles = |claims: Value| grant(&all, &claims).map(|grant| grant.roles.len());
+
+        assert_eq!(
+            roles(
+                json!({"groups": ["/einkauf"], "email_verified": "true", "realm_access": {"roles": ["betrieb"]}})
+            ),
+            Some(2)
+        );
+        assert_eq!(
+            roles(json!({"groups": ["/einkauf", "/alle"]})),
+            Some(0),
+            "each claim of a rule must match"
+        );
+        assert_eq!(roles(json!({"groups": "/einkauf/extern", "email_verified": true})), None);
+        assert_eq!(roles(json!({})), None);
+    }
+
+    #[test]
+    fn missing_claim_does_not_equal_the_text_null() {
+        assert_eq!(grant(&rules(json!([{"claims": {"team": "null"}}])), &json!({})), None);
+    }
+
+    #[test]
+    fn rule_that_could_be_misread_is_refused() {
+        for rule in [
+            json!({"claims": {}}),
+            json!({"claims": {"groups": ["/a", "/b"]}}),
+            json!({"claims": {"a": "b"}, "roles": ["administrator"]}),
+            json!({"claims": {"a": "b"}, "roles": ["softwarebetreiber"]}),
+            json!({"claims": {"a": "b"}, "workloads": ["kfz"]}),
+            json!({"claims": {"a": "b"}, "roles": ["softwarebetreiber"], "workloads": ["*-db"]}),
+        ] {
+            let failure = check(&rules(json!([{"claims": {"a": "b"}}, rule]))).unwrap_err();
+            assert!(failure.problem().starts_with("signIn.rules[1]: "), "{failure}");
+        }
+    }
+}

@@ -1,0 +1,283 @@
+//! A portal lends roles to a short-lived key.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use data_encoding::HEXLOWER;
+use verbund_identity::{Envelope, Statement};
+use verbund_machine::Entry;
+use verbund_model::catalogue::OrderStep;
+use verbund_model::resource::{Millis, SignIn, UserRole};
+use verbund_model::view::Kind;
+use verbund_model::{Command, Outcome, Refusal, WrittenResource};
+
+use crate::exclusions::{exclude, organisation_order};
+use crate::market::{Market, order, ordered_spec, shared_workload, workload};
+use crate::support::build::name;
+use crate::support::keys::Signer;
+
+const MINUTE: Millis = 60_000;
+
+/// The organisation `b` with the portal `web`, which has all roles that it can have.
+struct Scene {
+    market: Market,
+    portal: Signer,
+}
+
+impl Scene {
+    fn new() -> Self {
+        let mut market = Market::new();
+        let (federation, administrator) =
+            (&mut market.scenario.federation, market.provider.clone());
+        let portal = federation.ring.p384();
+
+        federation.act(
+            &administrator,
+            Command::CreateUser {
+                organisation: name("b"),
+                user: name("web"),
+                key: portal.key.clone(),
+            },
+        );
+        for role in [UserRole::Portal, UserRole::Auditor].into_iter().chain(SignIn::ROLES) {
+            federation.bind(&administrator, "b", "web", role, &[]);
+        }
+        Self { market, portal }
+    }
+
+    fn draft(&mut self, roles: &[UserRole]) -> (Signer, SignIn) {
+        let federation = &mut self.market.scenario.federation;
+        let key = federation.ring.p384();
+        let sign_in = SignIn {
+            name: key.id,
+            key: key.key.clone(),
+            by: self.portal.id,
+            organisation: name("b"),
+            user: name("web"),
+            subject: name("7f3a9c21d04be655"),
+            source: String::new(),
+            roles: roles.iter().copied().collect(),
+            workloads: ["d*".to_owned()].into(),
+            until: federation.clock + 30 * MINUTE,
+        };
+        (key, sign_in)
+    }
+
+    fn sign_in(&mut self, roles: &[UserRole]) -> Signer {
+        let (key, sign_in) = self.draft(roles);
+        self.market.scenario.federation.act(&self.portal, apply(sign_in));
+        key
+    }
+
+    fn is_authorised(&mut self, author: &Signer, command: Command) -> bool {
+        let outcome = self.market.scenario.federation.try_to(author, command);
+        !matches!(
+            outcome,
+            Outcome::Refused(Refusal::NotAuthorised { .. } | Refusal::KeyRevoked { .. })
+        )
+    }
+}
+
+fn apply(sign_in: SignIn) -> Command {
+    Command::Apply { resource: WrittenResource::SignIn(sign_in) }
+}
+
+fn variant(command: &Command) -> String {
+    format!("{command:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
+}
+
+/// Returns the commands of all golden logs.
+fn golden_commands() -> Vec<Command> {
+    let files =
+        std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden")).unwrap();
+    let files = files
+        .map(|file| file.unwrap().path())
+        .filter(|path| path.to_string_lossy().ends_with("entries.hex"));
+    let text: String = files.map(|path| std::fs::read_to_string(path).unwrap()).collect();
+
+    let command = |line: &str| {
+        let entry = Entry::from_bytes(&HEXLOWER.decode(line.as_bytes()).ok()?).ok()?;
+        Some(
+            Statement::from_payload(&Envelope::from_bytes(&entry.envelope).ok()?.payload)
+                .ok()?
+                .command,
+        )
+    };
+    text.lines().filter_map(command).collect()
+}
+
+#[test]
+fn sign_in_and_portal_can_only_do_what_is_on_their_lists() {
+    let mut scene = Scene::new();
+    scene.market.activate(&[]);
+    let (lent, portal, own) =
+        (scene.sign_in(&SignIn::ROLES), scene.portal.clone(), scene.market.provider.clone());
+
+    let mut commands = golden_commands();
+    commands.extend([
+        order(OrderStep::Approve {}),
+        workload("b", Some("kost"), ordered_spec()),
+        Command::OpenIncident {
+            name: name("slow"),
+            workload: name("db"),
+            reason: "slow".to_owned(),
+            customer: None,
+        },
+        Command::CloseIncident { name: name("slow") },
+        Command::Failback { workload: name("db"), emergency: None },
+        crate::market::publish("other", &verbund_samples::offer()),
+        Command::DeleteWorkload { name: name("db") },
+    ]);
+    commands.retain(|command| variant(command) != "OpenSession");
+
+    let mut allowed = |author: &Signer| -> BTreeSet<String> {
+        commands
+            .iter()
+            .filter(|command| scene.is_authorised(author, (*command).clone()))
+            .map(variant)
+            .collect()
+    };
+    assert_eq!(allowed(&portal), BTreeSet::new());
+    let list = ["ApplyWorkload", "CloseIncident", "DeleteWorkload", "OpenIncident", "Order"];
+    assert_eq!(Vec::from_iter(allowed(&lent)), list);
+
+    // The same roles with a personal key allow more.
+    assert!(
+        allowed(&own).is_superset(&["Failback", "ApplyCatalogueEntry"].map(str::to_owned).into())
+    );
+}
+
+#[test]
+fn sign_in_has_only_its_roles_and_workloads() {
+    let mut scene = Scene::new();
+    scene.market.step(scene.market.placing("m", &[]));
+    let (operator, provider) = (
+        scene.sign_in(&[UserRole::Softwarebetreiber]),
+        scene.sign_in(&[UserRole::CloudServiceAnbieter]),
+    );
+
+    assert!(!scene.is_authorised(&operator, order(OrderStep::Approve {})));
+    assert!(scene.is_authorised(&provider, order(OrderStep::Approve {})));
+
+    assert!(!scene.is_authorised(&provider, workload("b", Some("kost"), ordered_spec())));
+    assert!(!scene.is_authorised(&operator, shared_workload(ordered_spec())));
+    assert!(scene.is_authorised(&operator, workload("b", Some("kost"), ordered_spec())));
+
+    let (_, further) = scene.draft(&[]);
+    assert!(!scene.is_authorised(&operator, apply(further)), "a sign-in lends nothing");
+}
+
+#[test]
+fn sign_in_ends_with_its_time_its_portal_and_its_organisation() {
+    let ends: [fn(&mut Scene, &Signer); 6] = [
+        |scene, _| scene.market.wait(30 * MINUTE),
+        |scene, key| {
+            scene.market.provide(Command::Delete { kind: Kind::SignIn, name: key.id.to_string() });
+        },
+        |scene, _| {
+            scene
+                .market
+                .provide(Command::RevokeUserKey { organisation: name("b"), key: scene.portal.id });
+        },
+        |scene, _| {
+            let role = UserRole::CloudServiceAnbieter;
+            scene.market.provide(Command::UnbindRole {
+                organisation: name("b"),
+                user: name("web"),
+                role,
+            });
+        },
+        |scene, _| {
+            let federation = &mut scene.market.scenario.federation;
+            federation
+                .act(&federation.coordinator(0), Command::SuspendOrganisation { name: name("b") });
+        },
+        |scene, _| {
+            let order = organisation_order(&scene.market.scenario.federation, "b");
+            exclude(&mut scene.market.scenario, order);
+        },
+    ];
+
+    for (number, end) in ends.into_iter().enumerate() {
+        let mut scene = Scene::new();
+        scene.market.activate(&[]);
+        let key = scene.sign_in(&[UserRole::CloudServiceAnbieter]);
+        let usage = |quantity| {
+            order(OrderStep::Usage { unit: name("backup"), quantity: name(quantity), month: None })
+        };
+        scene.market.scenario.federation.act(&key, usage("1"));
+
+        end(&mut scene, &key);
+        let (refusal, alarm) = scene.market.scenario.refused_with(&key, usage("2"));
+        assert!(
+            !matches!(refusal, Refusal::Conflict { .. }) && alarm.is_none(),
+            "{number}: {refusal:?}, {alarm:?}"
+        );
+    }
+}
+
+#[test]
+fn portal_cannot_lend_more_or_longer() {
+    let mut scene = Scene::new();
+    let (portal, registered) = (scene.portal.clone(), scene.market.provider.clone());
+    let (_, good) = scene.draft(&[]);
+
+    for (wrong, part) in [
+        (SignIn { until: good.until + 31 * MINUTE, ..good.clone() }, "until"),
+        (SignIn { roles: [UserRole::Auditor].into(), ..good.clone() }, "roles"),
+        (SignIn { user: name("chef"), ..good.clone() }, "by"),
+        (SignIn { by: registered.id, ..good.clone() }, "by"),
+        (SignIn { name: registered.id, key: registered.key.clone(), ..good.clone() }, "key"),
+        (SignIn { workloads: ["*db".to_owned()].into(), ..good.clone() }, "workloads"),
+    ] {
+        scene.market.refused(&portal, apply(wrong), part);
+    }
+
+    scene.market.scenario.federation.act(&portal, apply(good.clone()));
+    scene.market.refused(
+        &portal,
+        apply(SignIn { until: good.until + 1, ..good.clone() }),
+        "sign-in",
+    );
+    let as_user =
+        Command::CreateUser { organisation: name("b"), user: name("other"), key: good.key };
+    scene.market.refused(&registered, as_user, "key");
+
+    for (user, role) in [
+        ("web", UserRole::Administrator),
+        ("web", UserRole::Plattformbetreiber),
+        ("chef", UserRole::Portal),
+    ] {
+        let binding =
+            Command::BindRole { organisation: name("b"), user: name(user), role, sites: [].into() };
+        scene.market.refused(&registered, binding, "portal");
+    }
+}
+
+#[test]
+fn portal_does_not_become_an_ordinary_user_with_its_roles() {
+    let mut scene = Scene::new();
+    let administrator = scene.market.provider.clone();
+    let unbind = |role| Command::UnbindRole { organisation: name("b"), user: name("web"), role };
+
+    for role in [UserRole::Auditor].into_iter().chain(SignIn::ROLES) {
+        scene.market.refused(&administrator, unbind(UserRole::Portal), "remove that role first");
+        scene.market.provide(unbind(role));
+    }
+    scene.market.provide(unbind(UserRole::Portal));
+}
+
+#[test]
+fn old_sign_ins_leave_the_state() {
+    let mut scene = Scene::new();
+    let old = scene.sign_in(&[]);
+    scene.market.wait(4 * 60 * MINUTE);
+
+    let new = scene.sign_in(&[]);
+    let state = &scene.market.scenario.federation.state;
+    assert!(
+        state.sign_in(&old.id).is_none()
+            && state.sign_in(&new.id).is_some()
+            && state.key(&new.id).is_none()
+    );
+}
