@@ -55,7 +55,7 @@ Choose one with make e2e WHAT=...
   charts         the charts of Nextcloud and Zammad, with stand-ins for both programs; Nextcloud's moves with its files (root); ONLY=cloud
   clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
-  sign-in        a clerk signs in at a real Keycloak, orders, changes, reports and cancels in Chromium; axe-core checks each page
+  sign-in        a clerk signs in at a real Keycloak, orders, changes, reports and cancels in Chromium; axe-core checks each page; KEEP=1: you do
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
@@ -143,7 +143,7 @@ test-portal: build
 test-sign-in:
 	@.ci/prerequisites keycloak
 	$(with_e2e)
-	programs=$$(.ci/keycloak) && $(e2e) sign-in "$$programs"
+	programs=$$(.ci/keycloak) && $(e2e) sign-in "$$programs" $(if $(KEEP),--keep)
 
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
 test-tools: prerequisites
@@ -298,10 +298,13 @@ bench-rules: dist kubernetes
 	$(with_e2e)
 	VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
 
-bench-state: options = --mib $(or $(MIB),1024)
-bench-page bench-state: bench-%: release
+bench-page: dist
+	$(together) --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench page
+
+bench-state: release
 	cargo build --locked --release --workspace --bin verbund-bench
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench $* $(options)
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench state --mib $(or $(MIB),1024)
 
 # Builds as the calling user, and uses root only if that user cannot write to the destination.
 install: dist

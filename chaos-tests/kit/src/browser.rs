@@ -251,7 +251,7 @@ impl Browser {
     pub async fn choose(&self, text: &str) -> Result<()> {
         let script = format!(
             "return [...document.querySelectorAll('a, button, summary')]\
-             .find((one) => one.checkVisibility() && one.innerText.trim().startsWith({})) ?? document.body.innerText",
+             .find((one) => one.checkVisibility() && one.innerText?.trim().startsWith({})) ?? document.body.innerText",
             json!(text)
         );
         let click = || async {

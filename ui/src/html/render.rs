@@ -98,7 +98,7 @@ impl<'a> Renderer<'a> {
             Block::Map(sites) => map::draw(sites, self.frame.is_old),
             Block::Form(one) => form(one, &self.ids),
             Block::Details(words, inner) => {
-                html! { details open[block.is_refused()] { summary { (words) } (self.blocks(inner, words)) } }
+                html! { details open[block.is_refused()] { summary { (self.text(words)) } (self.blocks(inner, words)) } }
             }
             Block::Tabs(tabs) => html! {
                 nav.tabs aria-label=(t!("page-parts")) {

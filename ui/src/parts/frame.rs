@@ -97,6 +97,9 @@ fn tabs(shop: &Shop<'_>, path: &str) -> Vec<Tab> {
     } else if shop.has_workloads() {
         all.push(tab(Icon::Workloads, t!("page-workloads"), "/workloads"));
     }
+    if shop.me.has(UserRole::Administrator) {
+        all.push(tab(Icon::Administration, t!("page-administration"), "/administration"));
+    }
     all
 }
 
@@ -109,6 +112,7 @@ fn area(path: &str, shop: &Shop<'_>) -> &'static str {
         "statements" if is_customer => "/statements",
         "catalogue" | "offer" | "orders" | "order-key" | "statements" => "/catalogue",
         "search" | "accessibility" | "messages" => "",
+        "administration" | "people" if shop.me.has(UserRole::Administrator) => "/administration",
         _ if is_customer && !shop.me.is_visitor => "/overview",
         "overview" => "/",
         "workloads" | "apply" | "new" => "/workloads",

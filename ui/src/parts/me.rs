@@ -40,8 +40,9 @@ impl Me {
 
     /// Returns true if the user comes for services, and not to run the federation.
     pub fn is_only_customer(&self) -> bool {
-        let is_customer = |one: &Arc<RoleBinding>| one.role == UserRole::CloudServiceKunde;
-        self.is_visitor || (!self.roles.is_empty() && self.roles.iter().all(is_customer))
+        let roles = [UserRole::CloudServiceKunde, UserRole::Administrator];
+        let has_others = self.roles.iter().any(|one| !roles.contains(&one.role));
+        self.is_visitor || (self.has(UserRole::CloudServiceKunde) && !has_others)
     }
 
     pub fn has(&self, role: UserRole) -> bool {

@@ -45,9 +45,9 @@ fn vermittler(market: &Market<'_>) -> Result<()> {
 fn closed_community(market: &Market<'_>) -> Result<()> {
     market.order(&format!("{ORDER}  consent: [s2]\n"))?;
     market.until_state("melde-db", "active")?;
-    market.until("placement melde-db", "/spec/copies/0/cluster", "s2-1")?;
+    market.until("placement melde-db", "/status/copies/0/cluster", "s2-1")?;
     market.run(CUSTOMER, "create consent melde-db --customer kiel --site s1 --yes")?;
-    market.until("placement melde-db", "/spec/copies/0/cluster", "s1-1")?;
+    market.until("placement melde-db", "/status/copies/0/cluster", "s1-1")?;
 
     market.order(&ORDER.replace("melde-db", "akte-db").replace("plan: s", "plan: m"))?;
     market.run(PROVIDER, "reject order akte-db --reason members-only --yes")?;

@@ -51,7 +51,7 @@ async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
     let table = customer.submit(&costs, "/statements", &[])?.answer.body;
     ensure!(table.contains("B-2") && table.contains(LEITWEG), "{table}");
 
-    customer.go(DB)?.says(&["The service stops on", "The provider deletes the data on"]).map(drop)
+    customer.go(DB)?.says(&["The service runs until", "The data is deleted on"]).map(drop)
 }
 
 /// Only its provider sees a draft in the catalogue.
@@ -275,8 +275,8 @@ async fn provider_offers_a_running_workload_with_a_form() -> Result<()> {
 
     typed.push(("month", "1200"));
     let preview = provider.submit(&form, "/offer", &typed)?;
-    provider.submit(preview.says(&["E-Akte", "1,200.00 €"])?, "/apply/do", &[])?;
-    let entry = provider.until("/catalogue/akte", &["1,200.00 €"])?;
+    provider.submit(preview.says(&["E-Akte", "1200.00 €"])?, "/apply/do", &[])?;
+    let entry = provider.until("/catalogue/akte", &["1200.00 €"])?;
     let delivery =
         provider.submit(&entry, "/offer/delivery", &[("workload", "postgresql-muster")])?;
     market.file("delivery.yaml", &delivery.answer.body)?;

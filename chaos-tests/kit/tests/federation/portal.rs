@@ -131,7 +131,9 @@ async fn programs_order_through_the_portal() -> Result<()> {
         next.is_some_and(|next| !next.body.contains("\"state\":\"active\"")),
         "a delivered state was sent again"
     );
-    // The log deletes the open incident with the order's workload.
+    // An open incident outlives the order's workload.
+    shop.until("/v1/orders/melde-db", "/state", "retained")?;
+    desk.send("DELETE /v1/incidents/offen", &json!({}))?.expect(200);
     let last: Value = serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?;
     ensure!(
         last == json!({"title": "melde-db: bleibt", "ticket": "4711", "closed": true}),

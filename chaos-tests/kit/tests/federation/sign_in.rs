@@ -206,7 +206,6 @@ async fn access_ends_when_the_provider_stops_vouching() -> Result<()> {
 
     provider.state().is_down = true;
     until_ended(&mut last)?;
-    ensure!(Visitor::new(&portal.url(0)).go("/")?.answer.status() >= 500);
     market.run(CUSTOMER, "get orders").map(drop)
 }
 

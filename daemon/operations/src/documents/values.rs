@@ -96,13 +96,14 @@ const SHORT: &[(&str, Kind)] = &[
     ("roles", Kind::RoleBinding),
 ];
 
-/// Parses a kind by its plural, its name or its short name. The error suggests the kind that was
+/// Parses a kind by its plural or singular, its name or its short name. The error suggests the kind that was
 /// probably meant.
 pub fn kind(text: &str) -> Result<Kind, String> {
     if let Some((_, kind)) = SHORT.iter().find(|(short, _)| *short == text) {
         return Ok(*kind);
     }
-    text.parse().map_err(|_| unknown_kind(text, Kind::plural))
+    let kind = text.parse().or_else(|_| format!("{text}s").parse());
+    kind.map_err(|_| unknown_kind(text, Kind::plural))
 }
 
 /// Returns true if one word may be a misspelling of the other.

@@ -112,7 +112,7 @@ impl Borrower {
 
     async fn sign_in(&self, portal: &Client, grant: &Grant) -> Result<(SignIn, Client), Failure> {
         let (organisation, user) = key::user(portal).await?;
-        let author = Author::in_memory(SoftwareKey::generate(Algorithm::P384)?);
+        let author = Author::in_memory(SoftwareKey::generate(Algorithm::P256)?);
         let sign_in = SignIn {
             name: author.id(),
             key: author.signer().public_key().clone(),

@@ -121,7 +121,6 @@ page-done-notice = Die Kündigung ist eingegangen.
 page-done-released = Der Anbieter ist beauftragt, die Daten zu löschen.
 page-give-notice = Verbindlich kündigen
 page-withdraw-means = Der Dienst wird nicht bereitgestellt, und es entstehen keine Kosten.
-page-name-stays = Der Name { $order } bleibt vergeben, weil die Abrechnungen ihn tragen.
 page-history-unread = Der Verlauf lässt sich gerade nicht lesen. Die Seite versucht es weiter.
 page-usage = Nutzung melden
 page-usage-hint = Die ganze Menge im laufenden Monat. Sie ersetzt eine frühere Meldung.

@@ -121,7 +121,6 @@ page-done-notice = The notice has been received.
 page-done-released = The provider has been told to delete the data.
 page-give-notice = Give binding notice
 page-withdraw-means = The service is not provided, and there are no costs.
-page-name-stays = The name { $order } stays taken, because the statements carry it.
 page-history-unread = The history cannot be read at the moment. The page keeps trying.
 page-usage = Report usage
 page-usage-hint = The whole quantity in the running month. It replaces an earlier report.

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 use verbund_machine::offer_digest;
-use verbund_model::Document;
 use verbund_model::catalogue::{IncidentMessage, Order, OrderAct, OrderStep};
 use verbund_model::resource::{CopyPhase, Millis, WorkloadSpec};
+use verbund_model::{Command, Document};
 
 use crate::market::{DAY, Market, ordered_spec, publish, workload};
 use crate::scenario::ended;
@@ -54,6 +54,8 @@ fn new_sites_apply_at_once_without_approval_and_as_planned_downtime() {
         request: order.request,
         offer: None,
     });
+    let node = market.scenario.node(1);
+    market.scenario.federation.act(&node, Command::Replan { workload: name("db") });
     assert_eq!((market.order().wanted, market.cluster()), (None, "c-site-c".to_owned()));
 
     market.wait(MINUTE);

@@ -29,7 +29,7 @@ impl Scene {
         let mut market = Market::new();
         let (federation, administrator) =
             (&mut market.scenario.federation, market.provider.clone());
-        let portal = federation.ring.p384();
+        let portal = federation.ring.p256();
 
         federation.act(
             &administrator,
@@ -47,7 +47,7 @@ impl Scene {
 
     fn draft(&mut self, roles: &[UserRole]) -> (Signer, SignIn) {
         let federation = &mut self.market.scenario.federation;
-        let key = federation.ring.p384();
+        let key = federation.ring.p256();
         let sign_in = SignIn {
             name: key.id,
             key: key.key.clone(),

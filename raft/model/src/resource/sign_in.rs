@@ -12,6 +12,7 @@ use crate::key::PublicKey;
 /// A short-lived key of a person or a program that has signed in at a portal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "SignInDocument")]
 pub struct SignIn {
     /// Id of the key.
     pub name: KeyId,

@@ -120,7 +120,7 @@ pub async fn ending(&Opened { shop, found, party, .. }: &Opened<'_>) -> Option<S
         Block::Form(Form { kind: FormKind::Destructive, ..form(found, step, fields, button) })
     };
 
-    let (title, mut lines, form) = match Effect::of(order, &Request::End, now) {
+    let (title, lines, form) = match Effect::of(order, &Request::End, now) {
         Effect::Withdraws if party.is_customer => (
             t!("page-order-withdraw"),
             vec![t!("page-withdraw-means")],
@@ -152,9 +152,6 @@ pub async fn ending(&Opened { shop, found, party, .. }: &Opened<'_>) -> Option<S
         _ => return None,
     };
 
-    if order.activated.is_some() && order.serves(now) {
-        lines.push(t!("page-name-stays", order = order.name.as_str()));
-    }
     let lines = lines.into_iter().map(Cell::from).collect();
     Some(section(
         "change",

@@ -21,6 +21,9 @@ const MOST_CLICKS: usize = 8;
 pub struct Options {
     /// The directory that .ci/keycloak prints.
     programs: PathBuf,
+    /// Only starts everything, and leaves the browser to you until Ctrl-C.
+    #[arg(long)]
+    keep: bool,
 }
 
 struct Clerk {
@@ -96,7 +99,7 @@ impl Clerk {
     }
 }
 
-pub async fn run(Options { programs }: &Options) -> Result<()> {
+pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     federation.simulate_clusters().await?;
     let market = Market(&federation);
@@ -107,6 +110,11 @@ pub async fn run(Options { programs }: &Options) -> Result<()> {
     let [sub, name, mail] = [(); 3].map(|()| Canary::new());
     let (keycloak, portal) =
         start(&market, programs, [&sub, &name, &mail].map(|one| one.value.as_str()))?;
+    if *keep {
+        println!("open {}, and sign in as einkauf with the password {PASSWORD}", portal.url(0));
+        return Ok(tokio::signal::ctrl_c().await?);
+    }
+
     let axe = std::fs::read_to_string(programs.join("axe.min.js"))?;
     let mut clerk = Clerk { browser: Browser::start(&federation.cli, "de").await?, axe, clicks: 0 };
 

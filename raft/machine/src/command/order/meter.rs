@@ -207,7 +207,7 @@ impl CommandContext<'_> {
             memory_bytes: amounts.memory_bytes.saturating_mul(active),
             storage_bytes,
             health: self.health_of(order, before),
-            planned_until: before.map_or(0, |before| self.planned_until(before)),
+            planned_until: before.map_or(0, |before| self.planned_until(order, before)),
         })
     }
 
@@ -251,7 +251,7 @@ impl CommandContext<'_> {
 
     /// Returns until when downtime is planned. A change or move of a running service allows some; a
     /// loss ends that.
-    fn planned_until(&self, before: &Meter) -> Millis {
+    fn planned_until(&self, order: &Order, before: &Meter) -> Millis {
         use Command as C;
         match self.author.statement.command {
             C::ApplyWorkload { .. }
@@ -265,7 +265,7 @@ impl CommandContext<'_> {
                 self.now + PLANNED_DOWNTIME
             }
             C::Order { .. } | C::GiveConsent { .. } | C::WithdrawConsent { .. }
-                if before.health == Health::Up && self.moves_or_restarts() =>
+                if before.health == Health::Up && self.moves_or_restarts(&order.name) =>
             {
                 self.now + PLANNED_DOWNTIME
             }
@@ -274,10 +274,20 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Returns true if this entry has moved a workload for a new consent, or has rolled one back.
-    fn moves_or_restarts(&self) -> bool {
+    /// Returns true if this entry has rolled a workload back, or if its new consent no longer covers
+    /// the site where it runs.
+    fn moves_or_restarts(&self, workload: &WorkloadName) -> bool {
         let has = |kind| self.events.iter().any(|event| event.object.kind() == kind);
-        let moves = has(Kind::Consent) && has(Kind::Placement);
+        let is_covered = |copy: &PlacedCopy| {
+            let both = self.state.consent(workload).zip(self.state.cluster(&copy.cluster));
+            both.is_some_and(|(consent, cluster)| {
+                consent.value.sites.is_empty() || consent.value.sites.contains(&cluster.value.site)
+            })
+        };
+
+        let mut active =
+            self.state.copies_of(workload).iter().filter(|copy| copy.role == CopyRole::Active);
+        let moves = has(Kind::Consent) && !active.all(is_covered);
         let restarts = has(Kind::Workload) && has(Kind::Change);
         self.state.format() >= ORDER_HISTORY && (moves || restarts)
     }
