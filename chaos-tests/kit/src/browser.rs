@@ -266,6 +266,8 @@ impl Browser {
     /// Returns the problems that axe-core finds on the open page. `axe` is its source code.
     pub async fn barriers(&self, axe: &str) -> Result<Vec<Value>> {
         self.run(axe).await?;
+        // The highlight of a change would keep the colour of the previous theme.
+        self.run("document.getAnimations().forEach((one) => one.finish())").await?;
 
         let rules = r#"["wcag2a","wcag2aa","wcag21a","wcag21aa","wcag22aa","best-practice"]"#;
         let script = format!(

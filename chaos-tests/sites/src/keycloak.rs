@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use verbund_kit::Ports;
 use verbund_testbed::{Process, run, until_blocking};
@@ -56,9 +56,11 @@ impl Keycloak {
         );
         let process = Process::spawn("Keycloak", &mut command, log)?;
 
-        until_blocking("Keycloak", START, || {
-            self.administrator().with_context(|| process.log_tail())
+        until_blocking("Keycloak", START, || match process.is_alive() {
+            true => self.administrator().map(drop).with_context(|| process.log_tail()),
+            false => Ok(()),
         })?;
+        ensure!(process.is_alive(), "Keycloak has stopped: {}", process.log_tail());
         Ok(Self { _process: Some(process), ..self })
     }
 

@@ -66,7 +66,7 @@ pub struct Options {
     /// axe.min.js of axe-core: each page is checked against WCAG 2.2 AA.
     #[arg(long, value_name = "FILE")]
     axe: Option<PathBuf>,
-    /// Only pages whose name contains this text.
+    /// Only pages whose name contains one of these texts, separated by commas.
     #[arg(long, value_name = "TEXT", default_value = "")]
     only: String,
     /// Only the screenshots of the manual: the first screen of the main pages.
@@ -89,7 +89,9 @@ impl Camera {
     /// the file names.
     async fn take(&mut self, ui: &Ui, whose: &str, pages: &[&str]) -> Result<()> {
         let names = pages.iter().map(|page| (*page, format!("{whose}{}", named(page))));
-        let pages: Vec<_> = names.filter(|(_, name)| name.contains(&self.only)).collect();
+        let pages: Vec<_> = names
+            .filter(|(_, name)| self.only.split(',').any(|part| name.contains(part)))
+            .collect();
         if pages.is_empty() {
             return Ok(());
         }

@@ -108,6 +108,8 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
     let _serve = market.serve(TEMPLATE, DELIVERY)?;
 
     let [sub, name, mail] = [(); 3].map(|()| Canary::new());
+    // Keycloak's ids have the length of a UUID.
+    let sub = Canary::of(format!("{:.36}", sub.value));
     let (keycloak, portal) =
         start(&market, programs, [&sub, &name, &mail].map(|one| one.value.as_str()))?;
     if *keep {
@@ -124,7 +126,7 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
     println!("changed, reported an incident and gave notice");
 
     let bearer = format!("Host: x\r\nAuthorization: Bearer {}\r\n", keycloak.program()?);
-    let orders = Message::exchange(portal.ports[0], "GET /v1/orders", &bearer, "")?;
+    let orders = Message::exchange(portal.ports[0], "GET /v1/orders/kiel-postgresql", &bearer, "")?;
     ensure!(orders.status() == 200 && orders.body.contains("B-2027-1"), "{orders:?}");
 
     keycloak.disable(&sub.value)?;
