@@ -61,7 +61,10 @@ impl Client {
                 self.routes.replace(&next, now());
                 (context, has_learned) = (next, true);
             }
+
             tokio::time::sleep(INTERVAL).await;
+            // Only reads report the directory's version, and an idle process makes no others.
+            drop(self.list_stale(Kind::Federation).await);
         }
     }
 

@@ -91,7 +91,7 @@ fn busy() -> Failure {
 
 pub async fn answer(call: Arc<Call>) -> Result<Reply, Failure> {
     if call.borrowed.is_some() {
-        return Err(Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated));
+        return Ok(refusal(Status::UNAUTHORIZED, None, &t!("portal-login")));
     }
     if !call.header("x-broker-api-version").starts_with("2.") {
         return Ok(refusal(Status::PRECONDITION_FAILED, None, &t!("broker-version")));

@@ -58,11 +58,7 @@ impl Row {
     fn new<C: Into<Cell>>(names: usize, cells: Vec<C>) -> Self {
         let mut cells: Vec<Cell> = cells.into_iter().map(Into::into).collect();
         for cell in &mut cells {
-            cell.text = cell
-                .text
-                .chars()
-                .map(|c| if c.is_control() { HIDDEN } else { visible(c) })
-                .collect();
+            cell.text = clean_line(&cell.text).replace('\t', " ");
         }
         Self { names, cells }
     }

@@ -126,7 +126,7 @@ impl<'a> Renderer<'a> {
                 @if !card.tags.is_empty() { ul.tags { @for tag in &card.tags { li.plain[tag.tone.is_none()] { (self.cell(tag)) } } } }
                 @if let Some((figure, words)) = &card.price { p.price { strong { (figure) } " " (words) } }
                 @if !card.facts.is_empty() { dl { @for (name, value) in &card.facts { div { dt { (name) } dd { (value) } } } } }
-                @if let Some(action) = &card.action { (self.button(action, true)) }
+                @if let Some(action) = &card.action { (self.button(action, false)) }
             }
         }
     }

@@ -68,7 +68,7 @@ fn integrator(market: &Market<'_>) -> Result<()> {
             PROVIDER,
             &format!("plan --org o1 -f {}", market.file("workload.yaml", &document)?),
         )?;
-        ensure!(format!("{said:?}").contains("public sector") == is_important, "{said:?}");
+        ensure!(format!("{said:?}").contains("required for important workloads") == is_important, "{said:?}");
     }
     Ok(())
 }

@@ -37,7 +37,7 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     strangers(&Ui::start(&federation.cli, "coordinator-1").await.unwrap()).await.unwrap();
     let first = Ui::start(&federation.cli, "coordinator-1").await.unwrap();
     let mut one = Browser::open(&federation.cli, &first).await.unwrap();
-    one.until("#frame-lead", "The federation works").await.unwrap();
+    one.until("#frame-head", "The federation works").await.unwrap();
     keyboard_and_telephone(&one).await.unwrap();
     by_keys_alone(&federation, &mut one, &cluster_of(&federation, lost)).await.unwrap();
     one.return_to(&first);

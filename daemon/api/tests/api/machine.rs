@@ -420,7 +420,7 @@ async fn resources_match_the_description() {
                 Kind::Statement,
                 Kind::NodeAbsence,
             ],
-            &[Kind::DatabaseCheck, Kind::DataCopy],
+            &[Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

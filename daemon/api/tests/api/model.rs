@@ -524,6 +524,7 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::SealingKey(sealing_key()) },
         Command::Apply { resource: WrittenResource::SealedSignature(sealed_signature()) },
         Command::Apply { resource: WrittenResource::OrganisationKey(ordering::organisation_key()) },
+        Command::Apply { resource: WrittenResource::SignIn(ordering::sign_in()) },
         Command::Apply { resource: WrittenResource::NodeAbsence(absence()) },
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
@@ -1009,6 +1010,8 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::OrganisationKey(held(ordering::organisation_key())));
     objects.push(Object::CatalogueVersion(held(ordering::catalogue_version())));
     objects.push(Object::Order(held(ordering::order())));
+    objects.push(Object::OrderEvent(held(ordering::event())));
+    objects.push(Object::SignIn(held(ordering::sign_in())));
     objects.push(Object::NodeAbsence(held(absence())));
     objects.push(Object::Statement(held(ordering::statement())));
     let beside = [None, Some(Hash([3; 32])), None];

@@ -1,8 +1,8 @@
 //! Samples of orders and statements in which every optional field has a value.
 
 use serde_json::{Value, from_value, json};
-use verbund_model::catalogue::{CatalogueVersion, MonthlyStatement, Order, OrderStep};
-use verbund_model::resource::OrganisationKey;
+use verbund_model::catalogue::{CatalogueVersion, MonthlyStatement, Order, OrderEvent, OrderStep};
+use verbund_model::resource::{OrganisationKey, SignIn};
 use verbund_model::{Hash, KeyId};
 
 use crate::people::Person;
@@ -13,6 +13,26 @@ fn recipient() -> Value {
 
 fn sealed() -> Value {
     json!({"ciphertext": "AQ==", "recipients": {"o": recipient()}})
+}
+
+fn message() -> Value {
+    json!({"incident": "i", "text": sealed(), "closes": true})
+}
+
+pub fn event() -> OrderEvent {
+    let event = json!({
+        "order": "w", "index": 1, "at": 1, "act": "replied", "organisation": "o", "author": "u", "version": "17.1",
+        "plan": "s", "reason": "r", "message": message(),
+    });
+    from_value(event).unwrap()
+}
+
+pub fn sign_in() -> SignIn {
+    let sign_in = json!({
+        "name": KeyId::default(), "key": Person::new(1).public(), "by": KeyId::default(), "organisation": "o", "user": "u",
+        "subject": "s", "source": "job", "roles": ["softwarebetreiber"], "workloads": ["w-*"], "until": 1,
+    });
+    from_value(sign_in).unwrap()
 }
 
 pub fn organisation_key() -> OrganisationKey {
@@ -28,12 +48,13 @@ pub fn catalogue_version() -> CatalogueVersion {
 
 pub fn steps() -> Vec<OrderStep> {
     let steps = json!([
-        {"place": {"customer": "o", "entry": "e", "version": "1", "plan": "s", "consent": ["s"], "request": sealed()}},
+        {"place": {"customer": "o", "entry": "e", "version": "1", "plan": "s", "consent": ["s"], "request": sealed(), "offer": Hash([1; 32])}},
         {"change": {"version": "1", "plan": "s", "consent": [], "request": sealed()}},
         {"end": {}}, {"releaseData": {}}, {"approve": {}}, {"refuse": {"reason": "r"}}, {"setAccess": {"access": sealed()}},
         {"provided": {}}, {"fail": {"reason": "r"}}, {"terminate": {"reason": "r"}}, {"stopped": {}}, {"cleared": {}},
         {"usage": {"unit": "u", "quantity": "1.5", "month": "2027-01"}},
         {"exported": {"digest": Hash([1; 32])}}, {"drilled": {"seconds": 1}},
+        {"report": message()}, {"reply": message()},
     ]);
     from_value(steps).unwrap()
 }

@@ -236,3 +236,5 @@ help-order-message_name = Name der Bestellung
 help-order-message_text = Die Nachricht, bis zu 2000 Zeichen
 help-order-message_incident = Name der Störung (Vorgabe: eine neue)
 help-order-message_close = Die Störung mit dieser Nachricht schließen
+order-step-resealed = Secrets für die nun passenden Standorte versiegelt
+delivery-cannot-reseal = Kein passender Standort kann das Secret { $secret } öffnen, und seinen zufälligen Wert kennen nur: { $sites }. Ein Plattformbetreiber dort gibt ihn mit „verbund secret reseal“ weiter

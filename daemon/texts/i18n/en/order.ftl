@@ -236,3 +236,5 @@ help-order-message_name = Name of the order
 help-order-message_text = The message, up to 2,000 characters
 help-order-message_incident = Name of the incident (default: a new one)
 help-order-message_close = Close the incident with this message
+order-step-resealed = secrets sealed for the sites that fit now
+delivery-cannot-reseal = no fitting site can open the secret { $secret }, and only these know its random value: { $sites }. A Plattformbetreiber there passes it on with "verbund secret reseal"

@@ -170,7 +170,7 @@ fn sign_in_has_only_its_roles_and_workloads() {
 #[test]
 fn sign_in_ends_with_its_time_its_portal_and_its_organisation() {
     let ends: [fn(&mut Scene, &Signer); 6] = [
-        |scene, _| scene.market.wait(30 * MINUTE),
+        |scene, _| scene.market.scenario.federation.clock += 30 * MINUTE,
         |scene, key| {
             scene.market.provide(Command::Delete { kind: Kind::SignIn, name: key.id.to_string() });
         },
@@ -237,11 +237,11 @@ fn portal_cannot_lend_more_or_longer() {
     scene.market.refused(
         &portal,
         apply(SignIn { until: good.until + 1, ..good.clone() }),
-        "sign-in",
+        "cannot be changed",
     );
     let as_user =
         Command::CreateUser { organisation: name("b"), user: name("other"), key: good.key };
-    scene.market.refused(&registered, as_user, "key");
+    scene.market.refused(&registered, as_user, "exists already");
 
     for (user, role) in [
         ("web", UserRole::Administrator),

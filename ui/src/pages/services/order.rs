@@ -114,7 +114,10 @@ impl Opened<'_> {
 
         let mut text =
             t!("page-service-of", service = shop.title(&order.entry), provider = provider);
+        let has_work = self.party.is_provider && Due::of(order, now()).is_some();
         let lead = match tone {
+            // The provider's section says the same.
+            Some(Tone::Info) if has_work => Vec::new(),
             Some(tone) => vec![Block::Alert { tone, title: meaning, lines }],
             None => {
                 text = format!("{text}. {meaning}");

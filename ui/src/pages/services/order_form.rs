@@ -175,7 +175,7 @@ fn page(shop: &Shop<'_>, subject: &Subject<'_>, input: &Input) -> Page {
             ..Head::default()
         },
         sections: vec![
-            section("plan", t!("page-your-plan"), chosen),
+            section("chosen", t!("page-your-plan"), chosen),
             section("order", t!("page-order-details"), blocks),
         ],
         still: true,

@@ -84,7 +84,12 @@ fn head(me: &Me, status: &Status, workloads: &[Assessed], to_do: &ToDo) -> Head 
         (t!("page-sites-answering"), Cell::link(share(answering, members.len()), "/sites")),
         (t!("page-waiting-me"), Cell::link(to_do.mine.len().to_string(), "/todo")),
     ];
-    Head { figures, action: Some(action), ..Head::default() }
+    let tabs: Vec<(_, &[_])> = vec![
+        (t!("page-sites"), &["where", "losses"]),
+        (t!("page-own-operation"), &["own-workloads", "own-clusters"]),
+        (t!("page-activity"), &["activity"]),
+    ];
+    Head { figures, action: Some(action), tabs, ..Head::default() }
 }
 
 /// Returns whether everything is all right, with the issues. It is not if the loss of a site would
@@ -115,7 +120,7 @@ fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> (Cell, Vec<Block>) {
     let first =
         (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-to-know"), lines });
     (
-        Cell::marked(tone, title),
+        Cell::marked(tone, title.trim_end_matches([':', '.'])),
         first.into_iter().chain((!rest.is_empty()).then(|| more(rest))).collect(),
     )
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use serde_json::Value;
-use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, TEMPLATE};
+use verbund_kit::market::{CUSTOMER, DELIVERY, ENTRY, Market, ORDER, TEMPLATE};
 use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
 
@@ -53,6 +53,43 @@ spec:
   document: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
   validUntil: "END"
 "#;
+
+/// Further offers: name, title, summary, category, lowest price and network.
+const OFFERS: [[&str; 6]; 5] = [
+    [
+        "akte",
+        "E-Akte",
+        "Akten führen, zeichnen und aussondern",
+        "Business Applications",
+        "95",
+        "landesnetz",
+    ],
+    ["ablage", "Dateiablage", "Dateien mit anderen Behörden teilen", "Storage", "45", "internet"],
+    [
+        "anmeldung",
+        "Anmeldedienst",
+        "Ein Konto für alle Fachverfahren",
+        "Identity",
+        "120",
+        "landesnetz",
+    ],
+    [
+        "konferenz",
+        "Videokonferenz",
+        "Besprechungen mit bis zu 200 Personen",
+        "Media",
+        "60",
+        "internet",
+    ],
+    [
+        "webauftritt",
+        "Webauftritt",
+        "Barrierefreie Seiten mit Redaktionssystem",
+        "Web",
+        "30",
+        "internet",
+    ],
+];
 
 /// Soon enough to cause a warning.
 const ENDS_IN: Duration = Duration::from_hours(40 * 24);
@@ -319,11 +356,23 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
 fn furnish(federation: &Federation) -> Result<()> {
     let cli = &federation.cli;
     Market(federation).open()?;
+    Market(federation).run("s1", "update org o1 --display-name Landesrechenzentrum")?;
     let end = SystemTime::now().duration_since(UNIX_EPOCH)? + ENDS_IN;
     let end = verbund_model::instant::rfc3339(u64::try_from(end.as_millis())?);
     let file = cli.path("furniture.yaml");
     std::fs::write(&file, FURNITURE.replace("END", &end))?;
     cli.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
+
+    for [name, title, summary, category, euros, network] in OFFERS {
+        let offer = ENTRY
+            .replace("postgresql", name)
+            .replace("title: PostgreSQL", &format!("title: {title}"));
+        let offer = offer.replace("Datenbank für Fachverfahren mit täglicher Sicherung", summary);
+        let offer = offer.replace("Databases", category).replace("landesnetz", network);
+        std::fs::write(&file, offer.replace("\"80\"", &format!("\"{euros}\"")))?;
+        cli.run(&["--context", "s1", "apply", "--org", "o1", "-f", &file.display().to_string()])?;
+    }
+
     let reason = "Das zweite Rechenzentrum im Norden ist noch im Bau.";
     let exception =
         ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];

@@ -260,6 +260,18 @@ impl Delivery {
         each.collect()
     }
 
+    /// Returns false if a secret has a random value that the access data does not keep.
+    pub(super) fn can_repeat(&self, name: &SecretName) -> bool {
+        let is_kept = |key: &String| {
+            let path = format!("{name}/{key}");
+            self.access
+                .values()
+                .any(|source| matches!(source, AccessValue::Secret(at) if *at == path))
+        };
+        let mut keys = self.secrets.get(name).into_iter().flatten();
+        keys.all(|(key, value)| matches!(value, SecretValue::Text(_)) || is_kept(key))
+    }
+
     /// Returns the names of the secrets with a random value that the access data needs, but `known`
     /// lacks.
     pub(super) fn unknown_secrets(&self, known: &Access) -> Vec<SecretName> {
@@ -340,4 +352,24 @@ fn secret_at<'a>(secrets: &'a Secrets, path: &str) -> Option<&'a String> {
 
 fn text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn random_value_can_be_repeated_only_from_the_access_data() {
+        let delivery: Delivery = from_value(json!({
+            "entry": "e", "workload": "w",
+            "secrets": {"login": {"user": {"text": "app"}, "password": "random"}, "storage": {"key": "random"}},
+            "access": {"password": {"secret": "login/password"}},
+        }))
+        .unwrap();
+
+        let repeats = |name: &str| delivery.can_repeat(&name.parse().unwrap());
+        assert!(repeats("login") && !repeats("storage"));
+    }
 }

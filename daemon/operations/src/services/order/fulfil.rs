@@ -11,15 +11,16 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use verbund_api::ProblemKind;
+use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now};
 use verbund_model::WorkloadName;
 use verbund_model::catalogue::{Offer, Order, OrderName, OrderState, OrderStep};
-use verbund_model::resource::Workload;
+use verbund_model::resource::{CopyRole, Placement, Workload};
 use verbund_model::view::Kind;
-use verbund_texts::t;
+use verbund_texts::{listed, t};
 
-use super::delivery::{Delivery, document_of};
+use super::delivery::{Delivery, Secrets, document_of};
 use super::jobs::Job;
 use super::key::OrderKeys;
 use super::request::{Artifact, OrderRequest};
@@ -28,6 +29,7 @@ use super::transfer::{Parcel, add_images, is_within, pull_logins};
 use super::{Due, Found, step_word};
 use crate::cache::lists::Lists as _;
 use crate::services::catalogue;
+use crate::workloads::secret::recipients;
 use crate::workloads::{placing, secret};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -104,6 +106,11 @@ pub async fn by_hand(
     }
 }
 
+/// Returns true if an order's own workload should run, but has no place.
+pub(super) fn is_stranded(order: &Order, placement: &Placement) -> bool {
+    order.serves(now()) && !placement.copies.iter().any(|copy| copy.role == CopyRole::Active)
+}
+
 /// Carries out the steps of one entry's orders by a recipe.
 #[derive(Clone, Copy)]
 pub struct Provider<'a> {
@@ -163,6 +170,9 @@ impl Provider<'_> {
     pub async fn advance(self, name: &OrderName) -> Result<Progress, Failure> {
         let (mut found, keys) = self.own(name).await?;
         let (waits, step) = match Due::of(&found.order, now()) {
+            None | Some(Due::Approval | Due::Drill) if self.reseal(&found.order, &keys).await? => {
+                return Ok(Progress::Done(t!("order-step-resealed")));
+            }
             Some(due) if due.needs_a_person(&found.order) => {
                 return Ok(idle(&found.order, Some(due)));
             }
@@ -294,6 +304,46 @@ impl Provider<'_> {
         }
 
         finish(self.client, found, OrderStep::Provided {}).await
+    }
+
+    /// Seals the secrets of a service that runs nowhere, if a site that would fit cannot open them.
+    /// That happens when the customer chooses other sites. Returns true if it has sealed.
+    async fn reseal(self, order: &Order, keys: &OrderKeys) -> Result<bool, Failure> {
+        let (client, name) = (self.client, &order.name);
+        if !order.has_workload
+            || !placing::placement(client, name).await?.is_some_and(|one| is_stranded(order, &one))
+        {
+            return Ok(false);
+        }
+        let fitting = match recipients::resolve(client, name, &[]).await {
+            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => return Ok(false),
+            fitting => fitting?,
+        };
+
+        let workload = placing::workload(client, name).await?;
+        let access = self.known_access(order, keys).await?;
+        let mut lacking = Secrets::new();
+        for (secret, values) in self.delivery.secrets(&workload, &access) {
+            let stored = secret::find(client, name, &secret).await?;
+            let sealed_for = stored.map(|(_, stored)| stored.sealed.recipients).unwrap_or_default();
+            if fitting.keys().all(|site| sealed_for.contains_key(site)) {
+                continue;
+            }
+
+            // A new value could make the service's data unreadable.
+            if !self.delivery.can_repeat(&secret) {
+                let sites = listed(sealed_for.keys());
+                return Err(Failure::new(t!(
+                    "delivery-cannot-reseal",
+                    secret = secret.as_str(),
+                    sites = sites
+                )));
+            }
+            lacking.insert(secret, values);
+        }
+
+        self.seal(&workload, &lacking, true).await?;
+        Ok(!lacking.is_empty())
     }
 
     /// Returns the workload to which the recipe applies. The template may be that of a later

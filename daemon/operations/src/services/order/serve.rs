@@ -17,7 +17,7 @@ use verbund_model::view::Kind;
 use verbund_texts::t;
 
 use super::Due;
-use super::fulfil::{Progress, Provider};
+use super::fulfil::{Progress, Provider, is_stranded};
 use crate::cache::mirror::Mirror;
 use crate::patience::until_answered;
 
@@ -27,6 +27,9 @@ const MAX_RUNNING: usize = 8;
 /// failed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_INTERVAL: Duration = Duration::from_secs(15);
+
+/// The pause after an attempt that had nothing to do.
+const IDLE_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The last attempt for an order.
 struct Attempt {
@@ -58,7 +61,7 @@ impl Provider<'_> {
         let clients = [self.client];
         let following = mirror.keep_following(
             &clients,
-            &[Kind::Order],
+            &[Kind::Order, Kind::Placement],
             |_| changed.notify_one(),
             |failure| (self.tell)(&failure.to_string()),
         );
@@ -108,8 +111,11 @@ impl Provider<'_> {
     fn due(self, mirror: &Mirror, own: &OrgName) -> BTreeSet<OrderName> {
         let (now, mut orders) = (now(), mirror.typed::<Order>(Kind::Order));
         orders.retain(|order| order.entry == self.delivery.entry && order.provider == *own);
-        let is_due =
-            |order: &Order| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
+        let is_due = |order: &Order| {
+            let placement = mirror.one_typed(Kind::Placement, order.name.as_str());
+            Due::of(order, now).is_some_and(|due| !due.needs_a_person(order))
+                || placement.is_some_and(|placement| is_stranded(order, &placement))
+        };
         orders.iter().filter(|order| is_due(order)).map(|order| order.name.clone()).collect()
     }
 }
@@ -118,8 +124,8 @@ fn attempt(result: Result<Progress, Failure>) -> Attempt {
     let (text, pause) = match result {
         Ok(Progress::Done(text) | Progress::Waits(text)) => (text, POLL_INTERVAL),
         Ok(Progress::Declined(reason)) => (t!("order-declined", reason = reason), POLL_INTERVAL),
-        // The order has changed in the meantime.
-        Ok(Progress::Idle(_)) => (String::new(), POLL_INTERVAL),
+        // The order has changed in the meantime, or its workload has no place for other reasons.
+        Ok(Progress::Idle(_)) => (String::new(), IDLE_INTERVAL),
         Err(failure) => (
             format!("{failure}\n  {}", t!("delivery-retry", seconds = RETRY_INTERVAL.as_secs())),
             RETRY_INTERVAL,
