@@ -160,7 +160,7 @@
   foldMenu();
   document.addEventListener("keydown", (event) => {
     const search = document.getElementById("frame-search");
-    if (event.key !== "/" || !search || event.target !== document.body) return;
+    if (event.key !== "/" || !search || event.target.matches("input, textarea, select")) return;
     event.preventDefault();
     search.closest("details").open = true;
     search.focus();

@@ -158,11 +158,15 @@ impl Portal {
             Kind::RoleBinding,
             Kind::SealingKey,
             Kind::OrganisationKey,
-            Kind::SignIn,
         ];
-        // Pages need all kinds.
-        let kinds =
-            if self.pages.is_some() { Vec::new() } else { [&facts::KINDS[..], &own].concat() };
+        // Pages read the history of an order when they need it. Older sites know no sign-ins.
+        let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
+        let is_needed = |kind: &Kind| match kind {
+            Kind::OrderEvent => false,
+            Kind::SignIn => signs_in,
+            _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),
+        };
+        let kinds: Vec<Kind> = Kind::ALL.iter().copied().filter(is_needed).collect();
 
         let changed = |change: Option<(Kind, String)>| {
             let named = change.as_ref().map(|(kind, name)| (*kind, name.as_str()));

@@ -68,7 +68,10 @@ fn integrator(market: &Market<'_>) -> Result<()> {
             PROVIDER,
             &format!("plan --org o1 -f {}", market.file("workload.yaml", &document)?),
         )?;
-        ensure!(format!("{said:?}").contains("required for important workloads") == is_important, "{said:?}");
+        ensure!(
+            format!("{said:?}").contains("required for important workloads") == is_important,
+            "{said:?}"
+        );
     }
     Ok(())
 }

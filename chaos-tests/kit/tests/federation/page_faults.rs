@@ -68,7 +68,7 @@ async fn full_cluster(page: &Browser) -> Result<()> {
 }
 
 async fn silent_agent(federation: &mut Federation, page: &Browser) -> Result<()> {
-    page.until("#facts .good", "ready").await?;
+    page.until(".state .good", "ready").await?;
     federation.sites[2].clusters[0].kill()?;
     println!(
         "a killed agent: {:?}",
@@ -87,7 +87,7 @@ async fn silent_agent(federation: &mut Federation, page: &Browser) -> Result<()>
 async fn lost_site(federation: &mut Federation, page: &Browser) -> Result<()> {
     page.go("/").await?;
     federation.lose(2)?;
-    println!("a killed site: {:?}", page.until(MESSAGES, "Site s3: site lost since").await?);
+    println!("a killed site: {:?}", page.until(MESSAGES, "s3: site lost since").await?);
     page.until("#frame-lead li", "4 workloads are down because s3 is lost").await?;
     page.until("#frame-lead li", "No cluster has room for 4 of them").await?;
     let status = federation.cli.say(&["--context", "s1", "status"])?.out;
@@ -110,7 +110,7 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     page.go("/").await?;
 
     federation.sites[0].kill()?;
-    println!("the page's daemon killed: {:?}", page.until(MESSAGES, "Site s1: ").await?);
+    println!("the page's daemon killed: {:?}", page.until(MESSAGES, "s1: ").await?);
     page.until("#frame-source", "Reported by s2").await?;
     page.until("#where .good", "").await?;
 

@@ -47,7 +47,7 @@ async fn frame(federation: &Federation, page: &Browser) -> Result<()> {
     page.until("#frame-person", "o1: ").await?;
     page.until("#own-workloads .good", "3 ready").await?;
     page.until("#own-clusters", "s1-1").await?;
-    ensure!(page.run("return document.querySelectorAll('nav a').length").await? == 6);
+    ensure!(page.run("return document.querySelectorAll('header nav a').length").await? == 6);
     ensure!(
         page.run("return document.querySelectorAll('.wide[tabindex]').length").await? == 0,
         "no table scrolls"

@@ -58,7 +58,7 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     one.go(&format!("/sites/{}", federation.sites[lost].name)).await.unwrap();
     // The agent's last report is no longer current.
     one.until("#clusters", "site lost since").await.unwrap();
-    one.enter("#more a[href^='/exclusion']").await.unwrap();
+    one.enter(".actions [href^='/exclusion']").await.unwrap();
     one.tab_to("#reason").await.unwrap();
     one.type_text(reason).await.unwrap();
     one.enter("#begin button").await.unwrap();
@@ -128,7 +128,7 @@ async fn by_keys_alone(federation: &Federation, browser: &mut Browser, home: &st
 
     browser.enter("nav [href='/sites']").await?;
     browser.enter("#where [href='/sites/s1']").await?;
-    browser.enter("#clusters [href$='/add-cluster']").await?;
+    browser.enter(".actions [href$='/add-cluster']").await?;
     browser.tab_to("#name").await?;
     browser.type_text("new-1").await?;
     passphrase(browser).await?;
