@@ -48,25 +48,27 @@ impl Submitted {
     }
 
     fn fill(&self, form: &mut Form) {
-        let (faults, mut numbers) = (self.input.faults(), BTreeMap::<&str, usize>::new());
         let initial: Vec<&str> = self.input.get(INITIAL).split(' ').collect();
 
-        let mut fields = Vec::new();
-        for mut field in std::mem::take(&mut form.fields) {
-            if let Some(name) = field.name() {
-                let number = *numbers.entry(name).and_modify(|number| *number += 1).or_default();
-                let fault =
-                    faults.iter().find(|fault| (fault.field, fault.number) == (name, number));
-                fields.extend(fault.map(|fault| Field::Fault(fault.text.clone())));
-
-                // A field that the user has not touched keeps what somebody else has changed since.
-                let mut typed = field.clone();
-                self.set(&mut typed, number);
-                if !initial.contains(&fingerprint(&typed).as_str()) {
-                    field = typed;
-                }
+        for (number, field) in numbered(&mut form.fields) {
+            // A field that the user has not touched keeps what somebody else has changed since.
+            let mut typed = field.clone();
+            self.set(&mut typed, number);
+            if !initial.contains(&fingerprint(&typed).as_str()) {
+                *field = typed;
             }
-            fields.push(field);
+        }
+        self.mark(form);
+    }
+
+    /// Puts each fault before its field, and the refusal above all of them.
+    fn mark(&self, form: &mut Form) {
+        let (faults, mut fields) = (self.input.faults(), Vec::new());
+        for (number, field) in numbered(&mut form.fields) {
+            let fault =
+                faults.iter().find(|one| (Some(one.field), one.number) == (field.name(), number));
+            fields.extend(fault.map(|fault| Field::Fault(fault.text.clone())));
+            fields.push(field.clone());
         }
 
         if let Some((title, lines)) = &self.refusal {
@@ -99,6 +101,21 @@ impl Submitted {
             _ => {}
         }
     }
+}
+
+/// Shows a failure in the first form of a page that has filled itself in again.
+pub fn with_failure(mut page: Page, input: &Input, failure: &Failure) -> Page {
+    let submitted = Submitted::refused("", input.clone(), failure);
+    page.forms().into_iter().take(1).for_each(|form| submitted.mark(form));
+    page
+}
+
+/// Returns each field with its position among those of its name.
+fn numbered(fields: &mut [Field]) -> impl Iterator<Item = (usize, &mut Field)> {
+    let mut numbers = BTreeMap::new();
+    fields.iter_mut().map(move |field| {
+        (*numbers.entry(field.name()).and_modify(|number| *number += 1).or_default(), field)
+    })
 }
 
 fn alert((title, lines): &(String, Vec<String>)) -> Block {

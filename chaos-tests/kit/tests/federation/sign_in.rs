@@ -98,7 +98,7 @@ async fn clerk_orders_under_a_pseudonym_and_sees_only_her_part() -> Result<()> {
         keys["items"].as_array().and_then(|all| all.iter().find(is_portals)).context("no key")?;
     market.run(
         CUSTOMER,
-        &format!("delete key {} --yes", key["metadata"]["name"].as_str().unwrap()),
+        &format!("delete key {} --org {CUSTOMER} --yes", key["metadata"]["name"].as_str().unwrap()),
     )?;
     colleague.until("/orders/melde-db", &["may not act for your organisation"]).map(drop)
 }

@@ -30,8 +30,9 @@ use crate::parts::capacity::Reserved;
 use crate::parts::clusters::{former_site, state};
 use crate::parts::me::Me;
 use crate::parts::terms::{self, choice, chosen, options};
-use crate::parts::{documents, evidence, facts, failed, path, section, sites};
+use crate::parts::{documents, evidence, facts, path, section, sites};
 use crate::server::input::Input;
+use crate::server::refused::with_failure;
 
 /// The number of workloads shown for a cluster. Others are only counted.
 const SHOWN: usize = 100;
@@ -174,11 +175,11 @@ fn removal(name: &str) -> Section {
 /// Returns the page with the form that registers a cluster at a site.
 pub fn adding(ui: &WebUi, site: &str) -> Option<Page> {
     let site = ui.live.one_typed::<Site>(Kind::Site, site)?;
-    Some(form(&site, &Input::default(), Vec::new()))
+    Some(form(&site, &Input::default()))
 }
 
 /// Returns that page with the values of `input`, except for secret ones.
-fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
+fn form(site: &Site, input: &Input) -> Page {
     let line = |name: &'static str, label: String, hint: String, required: bool| Field::Line {
         name,
         label,
@@ -249,7 +250,6 @@ fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
     let title = t!("page-add-cluster-at", site = site.name.to_string());
     Page {
         title,
-        lead,
         sections: vec![section("add", t!("page-add-cluster"), blocks)],
         ..Page::default()
     }
@@ -262,7 +262,7 @@ pub async fn add(ui: &WebUi, site: &str, input: &Input) -> Result<Page, Failure>
     let known = known.ok_or_else(|| Failure::new(t!("agent-no-site", site = site)))?;
     match register(ui, &known, input).await {
         Ok(page) => Ok(page),
-        Err(failure) => Ok(form(&known, input, failed(&failure))),
+        Err(failure) => Ok(with_failure(form(&known, input), input, &failure)),
     }
 }
 
@@ -315,7 +315,9 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
     }
     let passphrase = Passphrase::new(input.whole("passphrase"))?;
     passphrase.check_new()?;
-    let kubeconfig = keep_kubeconfig(&directory, input).await?;
+    let kubeconfig = keep_kubeconfig(&directory, input)
+        .await
+        .map_err(|failure| input.blame("kubeconfig", failure))?;
 
     let mut told = Vec::new();
     let added = cluster::register(&ui.client, new, |_| Ok(passphrase), &mut |text| {

@@ -14,9 +14,10 @@ use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page};
 use crate::pages::documents::editor;
 use crate::parts::me::Me;
+use crate::parts::section;
 use crate::parts::terms::{choice, chosen, options};
-use crate::parts::{failed, section};
 use crate::server::input::Input;
+use crate::server::refused::with_failure;
 
 /// The sizes: name, cores, GiB of memory, GiB of storage, and pods.
 const SIZES: [(&str, u64, u64, u64, u64); 3] =
@@ -179,15 +180,14 @@ pub async fn look(ui: &WebUi, input: &Input) -> Page {
         .filter(|text| !text.is_empty())
         .unwrap_or_else(|| input.whole("manifests"));
     let shown = async { editor::preview(ui, &yaml::text(&document(ui, input, manifests)?)?).await };
-    shown
-        .await
-        .unwrap_or_else(|failure| Page { lead: failed(&failure), ..form(ui, input, manifests) })
+    shown.await.unwrap_or_else(|failure| with_failure(form(ui, input, manifests), input, &failure))
 }
 
 fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure> {
     let name: WorkloadName = input.parse("name")?;
     if ui.live.one(Kind::Workload, name.as_str()).is_some() {
-        return Err(Failure::usage(t!("page-workload-exists", workload = name.as_str())));
+        let exists = Failure::usage(t!("page-workload-exists", workload = name.as_str()));
+        return Err(input.blame("name", exists));
     }
 
     let (field, content) = content(ui, input, manifests)?;
