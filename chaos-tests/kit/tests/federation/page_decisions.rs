@@ -48,6 +48,7 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.click("#runs [name=stopped]").await?;
     page.click("#runs button").await?;
     page.until("#runs .good", "ready").await?;
+    page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
     page.until("#timeline .axis", "The other sites found s3 lost").await?;
     page.until("#timeline .axis li:last-child", "was ready").await.map(drop)
 }

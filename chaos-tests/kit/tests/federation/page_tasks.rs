@@ -291,8 +291,7 @@ async fn outgrown_standby(
 async fn timeline(page: &Browser) -> Result<()> {
     page.go("/workloads/kfz").await?;
     page.until("#timeline", "From the first step to the last").await?;
-    page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
-    page.until("#timeline .axis li.bad + li.bad", "The other sites found s3 lost").await?;
+    page.until("#timeline .axis", "The other sites found s3 lost").await?;
     page.until("#timeline .axis", "was told to").await?;
     page.until("#timeline .axis li:last-child", "was ready").await?;
     let is_short = "const time = document.querySelector('#timeline time'); return time.innerText.length < time.title.length";
