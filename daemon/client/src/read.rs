@@ -7,11 +7,10 @@ use std::time::Duration;
 use ::http::header::CONTENT_LENGTH;
 use ::http::{HeaderMap, Method};
 use serde::de::DeserializeOwned;
-use verbund_api::Continue;
 use verbund_api::port::Consistency;
 use verbund_api::wire::ResourceList;
 use verbund_api::{
-    MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECTORY, VERBUND_INDEX,
+    Continue, MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECTORY, VERBUND_INDEX,
 };
 use verbund_identity::Head;
 use verbund_model::SiteName;

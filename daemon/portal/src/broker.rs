@@ -8,8 +8,7 @@ mod catalog;
 
 use std::sync::Arc;
 
-use http::Method;
-use http::StatusCode as Status;
+use http::{Method, StatusCode as Status};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};

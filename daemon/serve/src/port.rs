@@ -25,13 +25,11 @@ use verbund_model::view::Kind;
 use verbund_model::{KeyId, Refusal, SiteName};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
 
-use super::directives;
-use super::records;
 use super::rules::Measurer;
 use super::start::Started;
-use super::status;
 use super::volumes::Volumes;
 use super::workload_query::Inquirer;
+use super::{directives, records, status};
 
 /// Validity of a user's certificate: a working day.
 const USER_LIFETIME: Duration = Duration::from_millis(ASKING_LIFETIME);

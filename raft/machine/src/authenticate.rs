@@ -9,12 +9,10 @@ use std::borrow::Cow;
 use verbund_identity::envelope::EnvelopeError;
 use verbund_identity::statement::StatementError;
 use verbund_identity::{Authentication, Envelope, SignatureVerifier, Statement, is_fixed_form};
-use verbund_model::WorkloadName;
 use verbund_model::catalogue::OrderState;
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::UserRole;
-use verbund_model::resource::{KeyOwner, Millis, NodeStanding, RegisteredKey, Standing};
-use verbund_model::{Command, Hash, KeyId, Refusal};
+use verbund_model::resource::{KeyOwner, Millis, NodeStanding, RegisteredKey, Standing, UserRole};
+use verbund_model::{Command, Hash, KeyId, Refusal, WorkloadName};
 
 use crate::authority::{Needed, Scope};
 use crate::entry::{EntryError, MAX_ENTRY};

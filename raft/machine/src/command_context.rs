@@ -1,9 +1,9 @@
 //! Runs one authenticated statement through the rules: session, authority, precondition, command.
 
 use std::sync::Arc;
-use verbund_model::phrase::{self, Phrase};
 
 use verbund_identity::SignatureVerifier;
+use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
     Federation, KeyOwner, Millis, Node, Site, Standing, Versioned, Workload,
 };
@@ -11,12 +11,11 @@ use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Refusal};
 
 use crate::authenticate::Authenticated;
-use crate::authority;
 use crate::event::StateEvent;
 use crate::format::SUSPENDED_LOSE_VOTES;
 use crate::object::{Held, Stored, label};
-use crate::precondition;
 use crate::state::State;
+use crate::{authority, precondition};
 
 /// The result of a command.
 pub(crate) type Decision = Result<Accepted, Refusal>;

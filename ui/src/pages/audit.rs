@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use verbund_client::failure::Failure;
 use verbund_operations::audit::listing::{self, Author, Listing, RecordFilter, Recorded};
-use verbund_texts::listed;
-use verbund_texts::{local, t};
+use verbund_texts::{listed, local, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table, Tone};

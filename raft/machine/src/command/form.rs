@@ -2,9 +2,9 @@
 //! field, what was found and what is allowed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use verbund_model::phrase::{self, Phrase};
 
 use verbund_model::Refusal;
+use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{Amounts, ApiKind, KubernetesVersion};
 
 use crate::command_context::{invalid, within};

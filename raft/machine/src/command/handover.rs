@@ -8,9 +8,9 @@
 //! one replaces the values.
 
 use std::collections::BTreeSet;
-use verbund_model::phrase::{self};
 
 use verbund_identity::key_id;
+use verbund_model::phrase::{self};
 use verbund_model::resource::{
     ChangeTicket, Incident, KeyOwner, Organisation, Proposal, UserRole, Workload,
 };

@@ -2,8 +2,8 @@
 //! (Rahmenwerk 5.3.4).
 
 use std::collections::BTreeSet;
-use verbund_model::phrase::{self, Phrase};
 
+use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
     AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement,
     Presence, Replication, Rows, VoterFinding, Waiting, Workload,

@@ -1,8 +1,8 @@
 //! Users, their keys and their roles.
 
 use std::collections::BTreeSet;
-use verbund_model::phrase::{self};
 
+use verbund_model::phrase::{self};
 use verbund_model::resource::{
     KeyOwner, Organisation, RegisteredKey, RoleBinding, Site, User, UserRole,
 };

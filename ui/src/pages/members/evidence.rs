@@ -16,8 +16,7 @@ use verbund_operations::resource;
 use verbund_texts::t;
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Table, Tone};
 use crate::parts::evidence::{end, evidence, evidence_end, subject};
 use crate::parts::{line, path, reviews, section};
 use crate::server::input::Input;

@@ -9,8 +9,7 @@ use verbund_operations::members::exception::{self, Approved};
 use verbund_texts::{local, t};
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Tone};
 use crate::parts::{decides, exceptions, line, path, section};
 use crate::server::input::Input;
 use crate::server::rejections::is_rejected;

@@ -17,8 +17,7 @@ use verbund_texts::{listed, local_of, t, word};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Table, Tone};
 use crate::pages::gone;
 use crate::pages::members::suspensions;
 use crate::parts::{exclusion, line, path, section};

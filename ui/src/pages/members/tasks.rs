@@ -8,8 +8,7 @@ use verbund_operations::members::task::{after_directive, finish, whose};
 use verbund_texts::t;
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Form, FormKind, Page};
+use crate::html::{Block, Form, FormKind, Head, Page};
 use crate::pages::gone;
 use crate::parts::tasks::{due, state};
 use crate::parts::{heading, line, path, section};

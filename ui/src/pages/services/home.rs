@@ -13,13 +13,12 @@ use verbund_operations::services::order::Due;
 use verbund_texts::t;
 use verbund_view::{numbers, orders as view};
 
-use crate::WebUi;
 use crate::html::{Block, Card, Cell, Head, Page, Section, Tone};
-use crate::pages;
 use crate::parts::costs::{self, Sums};
 use crate::parts::health::Health;
 use crate::parts::shop::Shop;
 use crate::parts::{heading, offers, orders, path, section, sites};
+use crate::{WebUi, pages};
 
 /// The number of services and of messages shown.
 const SHOWN: usize = 12;

@@ -22,8 +22,7 @@ use verbund_texts::{listed, local, t};
 use verbund_view::clusters::facts as cluster_facts;
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Table, Tone};
 use crate::pages::sites::rules;
 use crate::pages::workloads::drain;
 use crate::parts::capacity::Reserved;

@@ -16,8 +16,7 @@ use verbund_texts::{age, local, local_of, t};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Page, Table, Tone};
+use crate::html::{Block, Cell, Head, Page, Table, Tone};
 use crate::pages::members::suspensions;
 use crate::pages::sites::clusters::{cordon, of_site};
 use crate::parts::me::Me;

@@ -8,8 +8,7 @@ use verbund_operations::workloads::ticket;
 use verbund_texts::{local_of, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Page};
-use crate::html::{Head, Tone};
+use crate::html::{Block, Cell, Field, Form, Head, Page, Tone};
 use crate::parts::me::Me;
 use crate::parts::{path, reviews, section};
 use crate::server::input::Input;

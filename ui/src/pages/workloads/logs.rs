@@ -12,10 +12,8 @@ use verbund_texts::{naive, t};
 use verbund_view::{clean_line, events};
 
 use crate::WebUi;
-use crate::html::Head;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Tone};
-use crate::pages::Done;
-use crate::pages::gone;
+use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Tone};
+use crate::pages::{Done, gone};
 use crate::parts::shop::Shop;
 use crate::parts::{failed, listing, path, search, section};
 use crate::server::input::Input;

@@ -1,7 +1,6 @@
 //! Shows services, orders and statements, with what the stored resources lack.
 
 use std::collections::BTreeSet;
-use verbund_operations::services::order::history::{self, Message};
 
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now, say};
@@ -11,6 +10,7 @@ use verbund_model::view::{Kind, Resource};
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::services::catalogue::facts::FactSources;
+use verbund_operations::services::order::history::{self, Message};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::statement::{self, Requests};
 use verbund_texts::{happened, local, t};
