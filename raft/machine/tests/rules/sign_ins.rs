@@ -26,7 +26,10 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
-        let mut market = Market::new();
+        Self::on(Market::new())
+    }
+
+    fn on(mut market: Market) -> Self {
         let (federation, administrator) =
             (&mut market.scenario.federation, market.provider.clone());
         let portal = federation.ring.p256();
@@ -76,6 +79,12 @@ impl Scene {
             Outcome::Refused(Refusal::NotAuthorised { .. } | Refusal::KeyRevoked { .. })
         )
     }
+}
+
+pub fn with_one(market: Market) -> Market {
+    let mut scene = Scene::on(market);
+    scene.sign_in(&[]);
+    scene.market
 }
 
 fn apply(sign_in: SignIn) -> Command {

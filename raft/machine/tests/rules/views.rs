@@ -128,7 +128,7 @@ fn of_everything() -> Scenario {
         .federation
         .act(&first, crate::sealing::apply(crate::sealing::signature(&scenario, &first, 1)));
 
-    let mut market = Market::on(scenario);
+    let mut market = crate::sign_ins::with_one(Market::on(scenario));
     market.step(market.placing("s", &[]));
     market.step(OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) });
     market.step(OrderStep::Provided {});
