@@ -83,7 +83,7 @@ impl IdentityProvider {
         self.state.lock()
     }
 
-    /// Adds or changes a person, who is then at the next browser.
+    /// Adds or changes a person, and lets the next browser sign in as that person.
     pub fn welcome(&self, sub: &str, claims: Value) {
         let mut state = self.state();
         state.people.insert(sub.to_owned(), claims);

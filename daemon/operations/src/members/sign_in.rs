@@ -74,7 +74,7 @@ impl Borrower {
 
     /// Returns when an administrator has ended its sign-in, if one has.
     pub fn ended(&self, mirror: &Mirror) -> Option<Millis> {
-        // Whoever holds the lock asks a site itself.
+        // A request that holds the lock asks a site itself.
         if let Ok(lent) = self.lent.try_lock()
             && let Some((own, _)) = &*lent
         {
