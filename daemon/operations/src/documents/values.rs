@@ -96,8 +96,8 @@ const SHORT: &[(&str, Kind)] = &[
     ("roles", Kind::RoleBinding),
 ];
 
-/// Parses a kind by its plural or singular, its name or its short name. The error suggests the kind that was
-/// probably meant.
+/// Parses a kind by its plural or singular, its name or its short name. The error suggests the kind
+/// that was probably meant.
 pub fn kind(text: &str) -> Result<Kind, String> {
     if let Some((_, kind)) = SHORT.iter().find(|(short, _)| *short == text) {
         return Ok(*kind);

@@ -7,7 +7,7 @@ use verbund_model::resource::{CopyPhase, Millis, WorkloadSpec};
 use verbund_model::{Command, Document};
 
 use crate::market::{DAY, Market, ordered_spec, publish, workload};
-use crate::scenario::ended;
+use crate::scenario::{ended, observation};
 use crate::support::build::name;
 
 const MINUTE: Millis = 60_000;
@@ -146,19 +146,30 @@ fn change_that_is_refused_halfway_is_rolled_back() {
 
 #[test]
 fn time_without_a_report_is_not_available() {
-    let mut market = Market::new();
-    market.activate(&["nord"]);
-    market.wait(10 * MINUTE);
-    let generation =
-        market.scenario.federation.state.lease(&name("c-nord")).unwrap().value.generation;
-    market.scenario.find(&ended("c-nord", generation));
+    let agent_stops = |market: &mut Market| {
+        let lease = market.scenario.federation.state.lease(&name("c-nord")).unwrap();
+        let verdict = ended("c-nord", lease.value.generation);
+        market.scenario.find(&verdict);
+    };
+    let agent_loses_its_cluster = |market: &mut Market| {
+        let (agent, observation) = (market.scenario.agent("c-nord"), observation(false, ""));
+        let observe = Command::Observe { cluster: name("c-nord"), observation };
+        market.scenario.federation.act(&agent, observe);
+    };
 
-    let before = market.statement("2026-01");
-    market.wait(DAY);
-    let mut after = market.statement("2026-01");
-    after.advance(market.scenario.federation.clock);
-    assert_eq!(after.measured_millis, before.measured_millis);
-    assert!(after.unmeasured_millis >= DAY, "{after:?}");
+    for fault in [agent_stops, agent_loses_its_cluster] {
+        let mut market = Market::new();
+        market.activate(&["nord"]);
+        market.wait(10 * MINUTE);
+        fault(&mut market);
+
+        let before = market.statement("2026-01");
+        market.wait(DAY);
+        let mut after = market.statement("2026-01");
+        after.advance(market.scenario.federation.clock);
+        assert_eq!(after.measured_millis, before.measured_millis);
+        assert!(after.unmeasured_millis >= DAY, "{after:?}");
+    }
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! The voters, users and customers that remain after an exclusion, and the secrets and findings that excluded
-//! sites still know.
+//! The voters, users and customers that remain after an exclusion, and the secrets and findings that
+//! excluded sites still know.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
