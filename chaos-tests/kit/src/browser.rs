@@ -339,6 +339,13 @@ impl Browser {
         self.chromium("Emulation.setDeviceMetricsOverride", &size).await.map(drop)
     }
 
+    /// Moves the browser to another time zone, such as `Asia/Kolkata`.
+    pub async fn travel(&self, zone: &str) -> Result<()> {
+        self.chromium("Emulation.setTimezoneOverride", &json!({ "timezoneId": zone }))
+            .await
+            .map(drop)
+    }
+
     async fn chromium(&self, method: &str, params: &Value) -> Result<Value> {
         self.command("POST", "/goog/cdp/execute", &json!({ "cmd": method, "params": params })).await
     }

@@ -32,6 +32,8 @@ pub struct State {
     /// The person at the next browser.
     pub next: String,
     pub is_down: bool,
+    /// Fields that replace the usual ones in its description.
+    pub description: Value,
     /// The number of the key with which it signs.
     pub key: u8,
     /// How often its keys were read.
@@ -49,6 +51,7 @@ impl IdentityProvider {
             people: [].into(),
             next: String::new(),
             is_down: false,
+            description: json!({}),
             key: 1,
             key_reads: 0,
             codes: [].into(),
@@ -99,15 +102,19 @@ impl IdentityProvider {
         let issuer = &self.issuer;
 
         let body = match path {
-            "/.well-known/openid-configuration" => json!({
-                "issuer": issuer,
-                "authorization_endpoint": format!("{issuer}/auth"),
-                "token_endpoint": format!("{issuer}/token"),
-                "jwks_uri": format!("{issuer}/keys"),
-                "response_types_supported": ["code"],
-                "subject_types_supported": ["public"],
-                "id_token_signing_alg_values_supported": ["ES384"],
-            }),
+            "/.well-known/openid-configuration" => merged(
+                json!({
+                    "issuer": issuer,
+                    "authorization_endpoint": format!("{issuer}/auth"),
+                    "token_endpoint": format!("{issuer}/token"),
+                    "jwks_uri": format!("{issuer}/keys"),
+                    "response_types_supported": ["code"],
+                    "subject_types_supported": ["public"],
+                    "id_token_signing_alg_values_supported": ["ES384"],
+                }),
+                &self.state().description,
+            ),
+            "/moved" => return Ok((format!("302 Found\r\nLocation: {issuer}/keys"), Value::Null)),
             "/keys" => {
                 self.state().key_reads += 1;
                 self.keys()?

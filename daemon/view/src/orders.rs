@@ -289,6 +289,30 @@ mod tests {
     use super::*;
 
     #[test]
+    fn order_that_nobody_delivers_says_since_when_it_waits() {
+        let order = serde_json::json!({
+            "name": "db", "customer": "kiel", "entry": "e", "version": "1", "plan": "s", "consent": [],
+            "request": { "ciphertext": "AQ==", "recipients": {} }, "provider": "dataport",
+            "providerExcluded": false, "hasWorkload": false, "state": "providing", "since": 1,
+        });
+        let old: Order = serde_json::from_value(order).unwrap();
+        assert!(meaning(&old).contains(&format!("has waited since {}", local(1))));
+
+        let begun = Order { access: Some(old.request.clone()), ..old.clone() };
+        let new = Order { since: verbund_client::now(), ..old };
+        assert!(!is_overdue(&begun) && !is_overdue(&new));
+    }
+
+    #[test]
+    fn german_has_its_own_units_and_days() {
+        let (unit, date) = ("seite".parse().unwrap(), "2039-11-08".parse().unwrap());
+        let both = || [numbers::unit(&unit), verbund_texts::day(date)];
+
+        assert_eq!(verbund_texts::within(verbund_texts::Lang::De, both), ["Seite", "08.11.2039"]);
+        assert_eq!(both(), ["seite", "2039-11-08"]);
+    }
+
+    #[test]
     fn availability_names_the_time_that_was_not_measured() {
         let statement = serde_json::json!({
             "order": "db", "month": "2027-01", "customer": "a", "provider": "b", "entry": "e", "closed": true, "until": 1,

@@ -177,6 +177,16 @@ fn conversation(market: &Market<'_>, customer: &mut Visitor, provider: &mut Visi
     customer.submit(&page, "/message", &[("text", &format!("Az. {}", secret.value))])?;
     customer.until("/", &["melde-db: One incident is open"])?;
 
+    // The provider's work has waited since the report, not since the order began.
+    let opened = market.get(PROVIDER, "incidents")?["items"][0]["metadata"]["created"].take();
+    let opened = verbund_texts::local_of(opened.as_str().unwrap_or_default());
+    let clock = opened.split(' ').nth(1).unwrap_or("-");
+    let todo = provider.until("/todo", &["(melde-db)"])?.text();
+    ensure!(
+        todo.split("(melde-db)").nth(1).is_some_and(|rest| format!("{rest:.40}").contains(clock)),
+        "{todo}"
+    );
+
     let page = provider.until(DB, &[&secret.value, "react in 60 min"])?;
     provider.submit(&page, "/message", &[("text", "Index repariert"), ("closes", "yes")])?;
     customer.until(DB, &["No incident is open", &secret.value, "Index repariert"])?;

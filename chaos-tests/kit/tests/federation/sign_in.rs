@@ -212,6 +212,33 @@ async fn access_ends_when_the_provider_stops_vouching() -> Result<()> {
     market.run(CUSTOMER, "get orders").map(drop)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn provider_is_not_followed_to_a_redirect_or_to_plain_http() -> Result<()> {
+    let federation = Federation::of(1, Settings::default()).await?;
+    let (market, provider) = (Market(&federation), IdentityProvider::start()?);
+    market.open()?;
+    market.add_portal_user()?;
+
+    let (moved, plain) = (format!("{}/moved", provider.issuer), "http://provider.invalid/");
+    for (description, reason) in [
+        (json!({ "jwks_uri": moved }), "302"),
+        (json!({ "jwks_uri": plain }), "without HTTPS"),
+        (json!({ "token_endpoint": plain }), "without HTTPS"),
+        (json!({ "authorization_endpoint": plain }), "without HTTPS"),
+    ] {
+        std::fs::write(federation.cli.path("portal.log"), "")?;
+        provider.state().description = description;
+        provider.welcome("clerk", json!({ "groups": [BUYERS] }));
+
+        let portal = Portal::start(&federation.cli, &Portal::config(&provider.issuer, USER)?)?;
+        Visitor::new(&portal.url(0)).go("/")?.says(&["Signing in is not possible"])?;
+        portal.until_logged(reason)?;
+    }
+
+    let portal = Portal::launch(&federation.cli, &Portal::config(plain, USER)?)?;
+    portal.until_logged("signIn.issuer must begin with https://").map(drop)
+}
+
 fn until_ended(visitor: &mut Visitor) -> Result<()> {
     verbund_kit::until_blocking("the end of a session", Duration::from_secs(60), || {
         ensure!(update(visitor)? == 401, "it goes on");

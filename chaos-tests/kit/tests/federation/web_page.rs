@@ -39,6 +39,7 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     let mut one = Browser::open(&federation.cli, &first).await.unwrap();
     one.until("#frame-head", "The federation works").await.unwrap();
     keyboard_and_telephone(&one).await.unwrap();
+    other_time_zone(&one).await.unwrap();
     by_keys_alone(&federation, &mut one, &cluster_of(&federation, lost)).await.unwrap();
     one.return_to(&first);
 
@@ -152,6 +153,17 @@ async fn passphrase(browser: &Browser) -> Result<()> {
         browser.type_text(PASSPHRASE).await?;
     }
     Ok(())
+}
+
+/// Times follow the browser's zone, not that of the server.
+async fn other_time_zone(browser: &Browser) -> Result<()> {
+    browser.travel("Pacific/Chatham").await?;
+    browser.go("/").await?;
+    browser.until("#frame-zone", "Pacific/Chatham").await?;
+
+    let is_local = "const time = document.querySelector('#frame-source time');
+        return time.textContent.includes(new Date(time.dateTime).toTimeString().slice(0, 5))";
+    browser.until_true("a time in that zone", is_local).await.map(drop)
 }
 
 /// The first Tab leads to a link that skips the header, narrow screens do not cut off content, and
