@@ -45,6 +45,8 @@ pub struct Settings {
     pub binary: Option<PathBuf>,
     /// Profile of timings. Earlier releases have only `quick`.
     pub timings: &'static str,
+    /// The address that the first site's certificates name for its revocation list.
+    pub pki_url: Option<&'static str>,
 }
 
 impl Settings {
@@ -75,6 +77,7 @@ impl Default for Settings {
             delayed,
             binary: None,
             timings: "quick",
+            pki_url: None,
         }
     }
 }
@@ -132,6 +135,7 @@ impl Federation {
             ["--data-dir", &data],
         ];
         arguments.extend(rest.as_flattened().iter().map(|text| (*text).to_owned()));
+        arguments.extend(settings.pki_url.map(|url| format!("--pki-url={url}")));
         // Earlier releases do not know the option, and found with the timings of `quick`.
         if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
             arguments.extend(["--timings", settings.timings].map(String::from));

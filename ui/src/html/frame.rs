@@ -12,6 +12,8 @@ pub struct Frame {
     pub federation: String,
     /// Who the user is.
     pub person: String,
+    /// The user's roles. Narrow screens leave them out.
+    pub roles: String,
     pub tabs: Vec<Tab>,
     /// The pages above this one.
     pub trail: Vec<Cell>,
@@ -174,7 +176,11 @@ fn header(frame: &Frame) -> Markup {
         header {
             div.bar {
                 a.name href="/" { img src="/icon.svg" alt="" width="32" height="32"; strong { "Verbund" } " " span { (frame.federation) } }
-                @if !frame.person.is_empty() { p.person #frame-person data-live { (Icon::Person) span { (frame.person) } } }
+                @if !frame.person.is_empty() {
+                    p.person #frame-person data-live {
+                        (Icon::Person) span { (frame.person) @if !frame.roles.is_empty() { span.roles { ": " (frame.roles) } } }
+                    }
+                }
                 @if !frame.tabs.is_empty() { (languages(&frame.path)) }
                 @if is_signed_in {
                     form.sign-out method="post" action="/sign-out" { button type="submit" { (t!("page-sign-out")) } }

@@ -7,7 +7,7 @@ use verbund_client::now;
 use verbund_model::resource::{Cluster, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::workloads::silence;
-use verbund_texts::{listed, local, t, word};
+use verbund_texts::{local, t, word};
 
 use crate::html::{Block, Cell, Frame, Icon, Place, Tab, Tone};
 use crate::parts::shop::Shop;
@@ -50,10 +50,12 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
     }
     messages.extend(ui.results.at(path));
 
+    let (person, roles) = person(&shop);
     Frame {
         place: if is_visitor { Place::Portal(hosted::serves) } else { Place::Local },
         federation,
-        person: person(&shop),
+        person,
+        roles,
         tabs: tabs(&shop, path),
         trail: trail::of(&shop, path),
         search: Some(if is_visitor { "/catalogue" } else { "/search" }),
@@ -124,22 +126,20 @@ fn area(path: &str, shop: &Shop<'_>) -> &'static str {
     }
 }
 
-/// Returns the user's name, or organisation and roles.
-fn person(shop: &Shop<'_>) -> String {
+/// Returns who the user is: a name, or an organisation and the roles in it.
+fn person(shop: &Shop<'_>) -> (String, String) {
     let Shop { ui, me, .. } = shop;
-    if let Some(visitor) = &ui.visitor {
-        return format!("{}, {}", visitor.name, shop.called(&visitor.organisation));
-    }
+    let visitor = ui.visitor.as_ref();
+    let name = visitor
+        .map(|visitor| format!("{}, {}", visitor.name, shop.called(&visitor.organisation)))
+        .or_else(|| coordinators::own_name(ui));
+    let (None, Some(organisation)) = (&name, &me.organisation) else {
+        return (name.unwrap_or_else(|| ui.context.clone()), String::new());
+    };
 
     let role = |role| word(role).split('-').map(heading).collect::<Vec<_>>().join("-");
-    let roles = listed(me.roles.iter().map(|one| role(&one.role)));
-    let user = |organisation| {
-        let organisation = shop.called(organisation);
-        if roles.is_empty() { organisation } else { format!("{organisation}: {roles}") }
-    };
-    coordinators::own_name(ui)
-        .or_else(|| me.organisation.as_ref().map(user))
-        .unwrap_or_else(|| ui.context.clone())
+    let roles: Vec<_> = me.roles.iter().map(|one| role(&one.role)).collect();
+    (shop.called(organisation), roles.join(", "))
 }
 
 /// Names the sites and agents that have stopped answering. Those that never ran are no news.

@@ -20,7 +20,8 @@ const HOURS: i128 = 730;
 pub fn icon(category: &str) -> Icon {
     match Category::ALL.iter().find(|one| one.as_str() == category) {
         Some(Category::Databases) => Icon::Database,
-        Some(Category::Storage | Category::Media) => Icon::Storage,
+        Some(Category::Storage) => Icon::Storage,
+        Some(Category::Media) => Icon::Media,
         Some(Category::Compute | Category::Multicloud) => Icon::Compute,
         Some(Category::Networking | Category::Integration | Category::InternetOfThings) => {
             Icon::Network

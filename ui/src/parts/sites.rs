@@ -15,6 +15,7 @@ use verbund_view::kinds::standing;
 use crate::WebUi;
 use crate::html::{Block, Cell, Section, SiteOnMap, SitesOnMap, Table, Tone};
 use crate::parts::capacity::Reserved;
+use crate::parts::shop::Shop;
 use crate::parts::{path, section};
 
 /// Shows all sites on the map and in a table.
@@ -99,7 +100,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
         }
     }
 
-    let (silences, reserved) = (silences(ui), Reserved::read(ui));
+    let (silences, reserved, shop) = (silences(ui), Reserved::read(ui), Shop::of(ui));
     let row = |site: &SiteStatus| {
         let name = site.site.to_string();
         let count = active.get(&site.site).copied().unwrap_or_default();
@@ -108,7 +109,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
             state(ui, status, site, &silences),
             reserved.usage(clusters_of(ui, &site.site).iter().map(Arc::as_ref)).scarcest(),
             site.land.to_string().trim_start_matches("DE-").into(),
-            site.organisation.to_string().into(),
+            shop.called(&site.organisation).into(),
             count.to_string().into(),
         ]
     };

@@ -16,6 +16,8 @@ use crate::parts::{heading, section, tenths};
 
 /// A silence that began earlier before the verdict was another one.
 const LONGEST_DOUBT: Millis = 10 * 60 * 1000;
+/// The shortest axis, so that its marks differ even if all steps happened at once.
+const SHORTEST_AXIS: Millis = 2000;
 
 /// When something happened, and what.
 type Step = (Millis, String);
@@ -52,16 +54,17 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
     {
         steps.push((at, t!("page-step-last-contact", site = site.as_str())));
     }
-    let outage_ends = steps.iter().map(|(at, _)| *at).max();
+    let of_outage = steps.clone();
     steps.extend(request);
     steps.extend(stopping.map(|copy| (copy.since, t!("page-step-stop", cluster = left.as_str()))));
     steps.extend(
         active.map(|copy| (copy.since, t!("page-step-active", cluster = copy.cluster.as_str()))),
     );
     let arrival = ui.live.arrivals.of(placement).zip(active);
-    if let Some((arrival, copy)) = arrival.filter(|(arrival, _)| arrival.is_exact) {
-        steps.push((arrival.at, t!("page-step-ready", cluster = copy.cluster.as_str())));
-    }
+    let ready = arrival.filter(|(arrival, _)| arrival.is_exact).map(|(arrival, copy)| {
+        (arrival.at, t!("page-step-ready", cluster = copy.cluster.as_str()))
+    });
+    steps.extend(ready.clone());
     steps.sort_by_key(|(at, _)| *at);
 
     let (begin, end) = (steps.first()?.0, steps.last()?.0);
@@ -76,20 +79,30 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
         (None, None) => Block::alert(Tone::Info, t!("page-move-under-way")),
     };
 
-    let before = std::iter::once(begin).chain(steps.iter().map(|(at, _)| *at));
-    let step = |((at, what), before): (&Step, Millis)| AxisStep {
+    let tone = |step: &Step| match step {
+        _ if of_outage.contains(step) => Tone::Bad,
+        _ if ready.as_ref() == Some(step) => Tone::Good,
+        _ => Tone::Info,
+    };
+    Some(section("timeline", t!("page-timeline"), vec![state, Block::Axis(axis(&steps, tone))]))
+}
+
+/// Places sorted steps on a time axis. The bar of each step begins at the step before it.
+fn axis(steps: &[Step], tone: impl Fn(&Step) -> Tone) -> Axis {
+    let times = steps.iter().map(|(at, _)| *at);
+    let begin = times.clone().next().unwrap_or_default();
+    let length = times.clone().map(|at| at - begin).fold(SHORTEST_AXIS, Millis::max);
+
+    let placed = |(step @ (at, what), before): (&Step, Millis)| AxisStep {
         text: what.clone(),
         time: format!("{}, +{}", local(*at), duration(at - begin)),
-        bar: Bar::of(before - begin, at - before, end - begin),
-        tone: match outage_ends {
-            Some(last) if *at <= last => Tone::Bad,
-            _ if *at == end && arrival.is_some_and(|(arrival, _)| arrival.is_exact) => Tone::Good,
-            _ => Tone::Info,
-        },
+        bar: Bar::of(before - begin, at - before, length),
+        tone: tone(step),
     };
-    let marks = (0..=4).map(|quarter| duration((end - begin) * quarter / 4)).collect();
-    let axis = Axis { marks, steps: steps.iter().zip(before).map(step).collect() };
-    Some(section("timeline", t!("page-timeline"), vec![state, Block::Axis(axis)]))
+    Axis {
+        marks: (0..=4).map(|quarter| duration(length * quarter / 4)).collect(),
+        steps: steps.iter().zip(std::iter::once(begin).chain(times)).map(placed).collect(),
+    }
 }
 
 /// Returns the voters' findings with their times, the oldest first.
@@ -159,6 +172,16 @@ fn duration(millis: Millis) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn axis_has_a_length_even_if_all_steps_happened_at_once() {
+        let steps = [(5000, "lost".to_owned()), (5000, "told to start".to_owned())];
+
+        let mut marks = axis(&steps, |_| Tone::Info).marks;
+
+        marks.dedup();
+        assert_eq!(marks.len(), 5, "{marks:?}");
+    }
 
     #[test]
     fn earlier_outages_are_not_part_of_a_move() {

@@ -44,6 +44,8 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         ]
     };
 
+    let mut copies: Vec<_> = placement.iter().flat_map(|placement| &placement.copies).collect();
+    copies.sort_by_key(|copy| copy.role);
     let table = Table {
         caption: t!("page-runs"),
         head: vec![
@@ -53,7 +55,7 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
             t!("column-state"),
             t!("column-since"),
         ],
-        rows: placement.iter().flat_map(|placement| &placement.copies).map(row).collect(),
+        rows: copies.into_iter().map(row).collect(),
         empty: t!("copy-none"),
     };
 

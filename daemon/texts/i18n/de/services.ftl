@@ -40,7 +40,7 @@ page-has-incidents = { $count ->
    *[other] { $count } Störungen sind offen.
 }
 page-count-open = { $count } offen
-page-costs-so-far = Kosten im { $month }, netto
+page-costs-so-far = Bisherige Kosten im { $month }, netto
 page-costs-in = Kosten im { $month }
 page-costs-by-month = Kosten nach Monat, netto
 page-revenues-by-month = Erlöse nach Monat, netto
@@ -172,3 +172,4 @@ page-delivery-workload = Fachverfahren, das als Vorlage dient
 page-delivery-save = Lieferdatei herunterladen
 page-what-follows = Das geschieht danach
 page-own-operation = Ihr Betrieb
+page-costs-closed = Kosten im { $month }, netto

@@ -137,3 +137,4 @@ page-subject-changed = This has changed since you opened the page. Nothing was s
 page-was-is = { $label }: was { $was }, is now { $is }
 page-search-catalogue = Search services
 page-credits = The font is Noto Sans (© Google, Apache License 2.0). The icons are from Lucide (© Lucide Contributors, ISC License; parts © Cole Bemis, MIT License).
+page-runs-on = Runs on

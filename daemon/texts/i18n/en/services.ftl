@@ -40,7 +40,7 @@ page-has-incidents = { $count ->
    *[other] { $count } incidents are open.
 }
 page-count-open = { $count } open
-page-costs-so-far = Net costs in { $month }
+page-costs-so-far = Net costs so far in { $month }
 page-costs-in = Costs in { $month }
 page-costs-by-month = Net costs by month
 page-revenues-by-month = Net revenues by month
@@ -172,3 +172,4 @@ page-delivery-workload = Workload that serves as the template
 page-delivery-save = Download the delivery file
 page-what-follows = What happens then
 page-own-operation = What you run
+page-costs-closed = Net costs in { $month }

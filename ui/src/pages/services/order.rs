@@ -152,7 +152,10 @@ impl Opened<'_> {
         let others = match statement {
             Some(one) => [
                 (
-                    t!("page-costs-so-far", month = costs::month_name(one.month)),
+                    match one.closed {
+                        true => t!("page-costs-closed", month = costs::month_name(one.month)),
+                        false => t!("page-costs-so-far", month = costs::month_name(one.month)),
+                    },
                     numbers::euros(one.total),
                 ),
                 (t!("column-availability"), view::availability(one)),

@@ -47,11 +47,11 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
         head: vec![
             t!("column-workload"),
             t!("column-state"),
-            t!("column-runs"),
+            t!("page-runs-on"),
             t!("column-standby"),
             t!("column-organisation"),
         ],
-        rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
+        rows: all.iter().skip(from).take(search::ROWS).map(|one| row(&shop, one)).collect(),
         empty: if is_first { t!("page-no-workloads") } else { t!("page-nothing-found") },
     };
     let blocks = [Block::Table(table)].into_iter().chain(search::further(
@@ -91,7 +91,7 @@ fn fits(ui: &WebUi, one: &Assessed, input: &Input, wanted: &str) -> bool {
         && (site.is_empty() || copies(one).any(is_at_site))
 }
 
-fn row(one: &Assessed) -> Vec<Cell> {
+fn row(shop: &Shop<'_>, one: &Assessed) -> Vec<Cell> {
     let name = one.workload.name.as_str();
     let at = |role| listed(copies(one).filter(|copy| copy.role == role).map(|copy| &copy.cluster));
     let state = one
@@ -103,7 +103,7 @@ fn row(one: &Assessed) -> Vec<Cell> {
         Cell::marked(one.health.tone(), state),
         at(CopyRole::Active).into(),
         at(CopyRole::Standby).into(),
-        one.workload.organisation.as_str().into(),
+        shop.called(&one.workload.organisation).into(),
     ]
 }
 

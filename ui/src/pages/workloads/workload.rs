@@ -128,7 +128,7 @@ async fn head(
         state: Some(Cell::marked(health.tone(), health.text())),
         text: detail.map(|detail| heading(&detail)).unwrap_or_default(),
         figures: vec![
-            (t!("column-runs"), at(CopyRole::Active)),
+            (t!("page-runs-on"), at(CopyRole::Active)),
             (t!("column-standby"), at(CopyRole::Standby)),
             (t!("column-organisation"), Shop::of(ui).called(&workload.organisation).into()),
         ],

@@ -200,7 +200,8 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
         .map(|file| std::fs::read_to_string(&file).context(file.display().to_string()))
         .transpose()?;
 
-    let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
+    let pki_url = Some("http://pki.s1.example");
+    let settings = Settings { coordinators: 3, threshold: 2, pki_url, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await?;
     federation.simulate_clusters().await?;
     let operator = Operator::new(&federation, "ops", 0).await?;
@@ -279,7 +280,7 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     if manual {
         return camera.take_for_manual().await;
     }
-    camera.take(&Ui::start(&federation.cli, "s1").await?, "", &pages).await?;
+    camera.take(&ui, "", &pages).await?;
     let theirs = [
         "/",
         "/catalogue",
