@@ -79,6 +79,12 @@ async fn clerk_orders_under_a_pseudonym_and_sees_only_her_part() -> Result<()> {
     let (page, mut thief) = (clerk.go("/")?, clerk.clone());
     clerk.submit(&page, "/sign-out", &[])?.says(&["You are signed out"])?;
     ensure!(update(&mut thief)? == 401 && update(&mut colleague)? == 200);
+    clerk.go("/signed-out")?.says(&["You are signed out"])?;
+    colleague.go("/signed-out")?.says(&["Your services"])?;
+    for (visitor, must_ask) in [(&mut clerk, true), (&mut thief, false)] {
+        let begun = visitor.send("GET", "/sign-in/kiel", "", "")?;
+        ensure!(begun.answer.header("location").contains("prompt=login") == must_ask);
+    }
 
     // An administrator ends a sign-in, and then revokes the portal's key.
     let order = colleague.go("/orders/melde-db")?;

@@ -39,6 +39,9 @@ use crate::gate::{Caller, Rate};
 const ATTEMPT_SECONDS: u64 = 30 * 60;
 /// Bytes of the address to return to. It must fit into a cookie.
 const MAX_ADDRESS: usize = 1_000;
+const SIGNED_OUT: &str = "/signed-out";
+/// The cookie that names the client from which somebody has signed out, until the next sign-in.
+const LEFT: &str = "left";
 
 /// What the pages of all listeners share.
 pub struct Pages {
@@ -185,13 +188,22 @@ impl Door<'_> {
             return Ok(self.sign_in(rest, &head).await?.into_response());
         }
 
+        if path == SIGNED_OUT && !is_form {
+            self.pages.check_rate(address)?;
+            let answer = match session {
+                Some(_) => Answer::redirect("/"),
+                None => self.signed_out(&head).await,
+            };
+            return Ok(answer.into_response());
+        }
+
         let Some(session) = session else {
             return Ok(self.stranger(&head, is_update).into_response());
         };
         logged_in();
         session.rate.check()?;
         if is_form && path == "/sign-out" {
-            return Ok(self.sign_out(&session, cookie).await.into_response());
+            return Ok(self.sign_out(&session, cookie).into_response());
         }
 
         let grant = match self.renewed(&session).await {
@@ -224,13 +236,15 @@ impl Door<'_> {
             .unwrap_or_default()
     }
 
-    /// An empty value deletes the cookie.
-    fn set_cookie(self, answer: Answer, purpose: &str, value: &str) -> Answer {
-        let end = if value.is_empty() { "; Max-Age=0" } else { "" };
-        answer.with_cookie(&format!(
-            "{}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{end}",
-            self.cookie_name(purpose)
-        ))
+    /// Sets cookies, each by its purpose. An empty value deletes one.
+    fn set_cookies(self, answer: Answer, all: &[(&str, &str)]) -> Answer {
+        all.iter().fold(answer, |answer, (purpose, value)| {
+            let end = if value.is_empty() { "; Max-Age=0" } else { "" };
+            answer.with_cookie(&format!(
+                "{}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{end}",
+                self.cookie_name(purpose)
+            ))
+        })
     }
 
     /// Leads somebody without a session to the sign-in, and from there back to the page.
@@ -298,11 +312,13 @@ impl Door<'_> {
             .map(|bytes| BASE64URL_NOPAD.encode(bytes));
         let cookie = format!("{random}.{}.{back}", now() / 1000 + ATTEMPT_SECONDS);
 
+        // Otherwise the browser's Back button would sign the next person in as the one who has left.
+        let must_ask = !self.cookie(head, LEFT).is_empty();
         let address = sign_in
             .provider
-            .address(&redirect(self.url, name), self.attempt(name, &cookie))
+            .address(&redirect(self.url, name), self.attempt(name, &cookie), must_ask)
             .await?;
-        Ok(self.set_cookie(Answer::redirect(&address), "attempt", &cookie))
+        Ok(self.set_cookies(Answer::redirect(&address), &[("attempt", &cookie)]))
     }
 
     /// The state covers all of the cookie, the listener and the client. So none of them can be changed
@@ -384,10 +400,9 @@ impl Door<'_> {
             .sessions
             .begin(self.url, subject, Arc::new(session), at, Session::end)
             .ok_or_else(full)?;
-        Ok(self.set_cookie(
-            self.set_cookie(Answer::redirect(&back), "attempt", ""),
-            "session",
-            &cookie,
+        Ok(self.set_cookies(
+            Answer::redirect(&back),
+            &[("attempt", ""), (LEFT, ""), ("session", &cookie)],
         ))
     }
 
@@ -407,24 +422,23 @@ impl Door<'_> {
         Arc::clone(session).end();
     }
 
-    async fn sign_out(self, session: &Arc<Session>, cookie: &str) -> Answer {
+    fn sign_out(self, session: &Arc<Session>, cookie: &str) -> Answer {
         self.end(session, cookie);
 
+        let client = BASE64URL_NOPAD.encode(session.caller.name.as_bytes());
+        self.set_cookies(Answer::redirect(SIGNED_OUT), &[("session", ""), (LEFT, &client)])
+    }
+
+    async fn signed_out(self, head: &Parts) -> Answer {
+        let client = BASE64URL_NOPAD.decode(self.cookie(head, LEFT).as_bytes()).unwrap_or_default();
+        let caller = self.portal.callers.get(&*String::from_utf8_lossy(&client));
+
         let mut links = vec![(t!("sign-in-again"), "/".to_owned())];
-        if let Some(sign_in) = &session.caller.sign_in {
-            links.extend(
-                sign_in
-                    .provider
-                    .sign_out_address()
-                    .await
-                    .map(|to| (t!("sign-in-leave-provider"), to)),
-            );
+        if let Some(sign_in) = caller.and_then(|caller| caller.sign_in.as_ref()) {
+            let address = sign_in.provider.sign_out_address().await;
+            links.extend(address.map(|to| (t!("sign-in-leave-provider"), to)));
         }
-        self.set_cookie(
-            hosted::notice(t!("sign-in-signed-out"), t!("sign-in-signed-out-text"), false, links),
-            "session",
-            "",
-        )
+        hosted::notice(t!("sign-in-signed-out"), t!("sign-in-signed-out-text"), false, links)
     }
 }
 

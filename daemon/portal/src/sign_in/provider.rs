@@ -9,8 +9,8 @@ use data_encoding::BASE64URL_NOPAD;
 use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
 use openidconnect::core::{
-    CoreAuthenticationFlow, CoreClient, CoreIdToken, CoreIdTokenVerifier, CoreJsonWebKeySet,
-    CoreJwsSigningAlgorithm as Algorithm, CoreTokenResponse,
+    CoreAuthPrompt, CoreAuthenticationFlow, CoreClient, CoreIdToken, CoreIdTokenVerifier,
+    CoreJsonWebKeySet, CoreJwsSigningAlgorithm as Algorithm, CoreTokenResponse,
 };
 use openidconnect::{
     AsyncHttpClient, AuthorizationCode, ClaimsVerificationError, ClientId, ClientSecret, CsrfToken,
@@ -215,8 +215,14 @@ impl IdentityProvider {
         Ok(flow.set_redirect_uri(RedirectUrl::new(redirect.to_owned())?))
     }
 
-    /// Returns the address at which a person signs in.
-    pub async fn address(&self, redirect: &str, attempt: Attempt) -> Result<String, Failure> {
+    /// Returns the address at which a person signs in. With `must_ask`, the provider does not rely on
+    /// a session that it still has.
+    pub async fn address(
+        &self,
+        redirect: &str,
+        attempt: Attempt,
+        must_ask: bool,
+    ) -> Result<String, Failure> {
         let (flow, Attempt { state, nonce, verifier }) = (self.flow(redirect).await?, attempt);
         let request = flow.authorize_url(
             CoreAuthenticationFlow::AuthorizationCode,
@@ -226,7 +232,10 @@ impl IdentityProvider {
 
         let challenge =
             PkceCodeChallenge::from_code_verifier_sha256(&PkceCodeVerifier::new(verifier));
-        let request = request.set_pkce_challenge(challenge).add_scopes(self.scopes.clone());
+        let mut request = request.set_pkce_challenge(challenge).add_scopes(self.scopes.clone());
+        if must_ask {
+            request = request.add_prompt(CoreAuthPrompt::Login);
+        }
         Ok(request.add_extra_param("ui_locales", verbund_texts::lang().tag()).url().0.into())
     }
 

@@ -63,7 +63,7 @@ impl Clerk {
         self.sees("PostgreSQL").await?;
         self.click("PostgreSQL").await?;
         self.sees("80,00").await?;
-        self.click("Tarif s wählen").await?;
+        self.click("Tarif „s“ wählen").await?;
         self.sees("Verbindungen").await?;
         self.click("Weiter").await?;
         self.sees("Auftrag prüfen").await?;
@@ -75,6 +75,18 @@ impl Clerk {
         println!("from the sign-in to the access data: {} clicks", self.clicks);
         ensure!(self.clicks <= MOST_CLICKS, "the goal is {MOST_CLICKS} clicks");
         Ok(())
+    }
+
+    /// The Back button must not sign in the next person at this browser.
+    async fn sign_out_and_in(&mut self) -> Result<()> {
+        self.click("Abmelden").await?;
+        self.sees("Auch bei Ihrer Organisation abmelden").await?;
+        self.browser.run("history.back()").await?;
+
+        self.browser.until("#kc-form-login", "Passwort").await?;
+        self.browser.fill("#password", PASSWORD).await?;
+        self.click("Anmelden").await?;
+        self.sees("Der Dienst ist bereitgestellt").await
     }
 
     async fn change_report_and_end(&mut self) -> Result<()> {
@@ -122,8 +134,9 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
 
     clerk.sign_in(&portal, "einkauf").await?;
     clerk.order().await?;
+    clerk.sign_out_and_in().await?;
     clerk.change_report_and_end().await?;
-    println!("changed, reported an incident and gave notice");
+    println!("signed out and in, changed, reported an incident and gave notice");
 
     let bearer = format!("Host: x\r\nAuthorization: Bearer {}\r\n", keycloak.program()?);
     let orders = Message::exchange(portal.ports[0], "GET /v1/orders/kiel-postgresql", &bearer, "")?;
