@@ -13,17 +13,25 @@ const REALM: &str = include_str!("../../../deploy/keycloak/realm.json");
 /// The password of all people, and the secret of all clients.
 pub const PASSWORD: &str = "nur-zum-testen-0123456789";
 const START: Duration = Duration::from_mins(10);
+const STOP: Duration = Duration::from_mins(1);
 
 #[derive(Debug)]
 pub struct Keycloak {
     port: u16,
-    _process: Option<Process>,
+    process: Option<Process>,
+}
+
+/// kc.sh passes `SIGTERM` on to Java. After `SIGKILL`, Java would continue to run.
+impl Drop for Keycloak {
+    fn drop(&mut self) {
+        let _ended = self.process.take().map(|process| process.terminate(STOP));
+    }
 }
 
 impl Keycloak {
     /// Chooses the port, so that a portal can name it.
     pub fn new() -> Result<Self> {
-        Ok(Self { port: Ports::free()?, _process: None })
+        Ok(Self { port: Ports::free()?, process: None })
     }
 
     #[must_use]
@@ -37,7 +45,13 @@ impl Keycloak {
     }
 
     /// Starts the Keycloak in `home` with a new database. `users` are in the form of its exports.
-    pub fn start(self, home: &Path, portal_url: &str, users: Value, log: &Path) -> Result<Self> {
+    pub fn start(
+        mut self,
+        home: &Path,
+        portal_url: &str,
+        users: Value,
+        log: &Path,
+    ) -> Result<Self> {
         let (data, mut realm) = (home.join("data"), serde_json::from_str::<Value>(REALM)?);
         if data.exists() {
             std::fs::remove_dir_all(&data)?;
@@ -54,14 +68,15 @@ impl Keycloak {
             ["PORTAL_SECRET", "PROGRAM_SECRET", "KC_BOOTSTRAP_ADMIN_PASSWORD"]
                 .map(|name| (name, PASSWORD)),
         );
-        let process = Process::spawn("Keycloak", &mut command, log)?;
+        self.process = Some(Process::spawn("Keycloak", &mut command, log)?);
+        let process = self.process.as_ref().context("Keycloak's process")?;
 
         until_blocking("Keycloak", START, || match process.is_alive() {
             true => self.administrator().map(drop).with_context(|| process.log_tail()),
             false => Ok(()),
         })?;
         ensure!(process.is_alive(), "Keycloak has stopped: {}", process.log_tail());
-        Ok(Self { _process: Some(process), ..self })
+        Ok(self)
     }
 
     /// Returns an access token of the realm's program.
