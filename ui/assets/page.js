@@ -138,18 +138,21 @@
   });
 
   // The server may be in another time zone than the reader.
-  const localise = (page) => {
+  const localise = (page, needsDate = false) => {
     const two = (number) => String(number).padStart(2, "0");
     const { time, timeToday } = document.body.dataset;
     for (const element of page.querySelectorAll("time")) {
       const at = new Date(element.dateTime);
       const clock = `${two(at.getHours())}:${two(at.getMinutes())}`;
-      element.textContent = at.toDateString() === new Date().toDateString()
+      element.textContent = !needsDate && at.toDateString() === new Date().toDateString()
         ? timeToday.replace("TIME", `${clock}:${two(at.getSeconds())}`)
         : time.replace("YYYY", at.getFullYear()).replace("MM", two(at.getMonth() + 1)).replace("DD", two(at.getDate())).replace("TIME", clock);
     }
   };
   localise(document);
+  // Paper is read on other days.
+  addEventListener("beforeprint", () => localise(document, true));
+  addEventListener("afterprint", () => localise(document));
   const zone = document.getElementById("frame-zone");
   zone.lastElementChild.textContent = Intl.DateTimeFormat().resolvedOptions().timeZone;
   zone.hidden = false;
@@ -210,6 +213,8 @@
       }
       // A new `verbund ui` on the same port has another name, and a portal has ended the session.
       showEnded(answer.status === 421 || answer.status === 401);
+      // Access data must not outlast the session.
+      if (answer.status === 401) document.getElementById("access")?.replaceChildren();
     } catch {
       if (!leaving) showEnded(true);
     }

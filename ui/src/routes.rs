@@ -83,7 +83,7 @@ pub fn pages() -> Pages {
         .at("/orders/{name}", async |ui, [name], _| order::page(&ui, &name).await)
         .at("/orders/{name}/change", async |ui, [name], query| order_form::changing(&ui, &name, &query).await)
         .at("/statements", async |ui, [], query| statements::list(&ui, &query))
-        .at("/statements/{name}", async |ui, [name], _| statements::one(&ui, &name))
+        .at("/statements/{name}", async |ui, [name], _| statements::one(&ui, &name).await)
 }
 
 /// Returns the routes for POST. Each form does the same as the command, signed with the user's key.

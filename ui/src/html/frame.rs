@@ -189,7 +189,7 @@ fn header(frame: &Frame) -> Markup {
             @if !frame.tabs.is_empty() {
                 // On narrow screens, the script closes the menu.
                 details.menu open {
-                    summary { (t!("page-menu")) }
+                    summary #frame-menu data-live { (t!("page-menu")) (count(frame.tabs.iter().map(|tab| tab.count).sum())) }
                     div { (navigation(&frame.tabs)) @if let Some(to) = frame.search { (search(to)) } }
                 }
             }
@@ -204,14 +204,17 @@ fn navigation(tabs: &[Tab]) -> Markup {
                 @for tab in tabs {
                     li {
                         a href=(tab.href) aria-current=[tab.here.then_some("page")] {
-                            (tab.icon) (tab.text)
-                            @if tab.count > 0 { " " span.count { (tab.count) span.unseen { " " (t!("page-waits")) } } }
+                            (tab.icon) (tab.text) (count(tab.count))
                         }
                     }
                 }
             }
         }
     }
+}
+
+fn count(waiting: usize) -> Markup {
+    html! { @if waiting > 0 { " " span.count { (waiting) span.unseen { " " (t!("page-waits")) } } } }
 }
 
 fn search(action: &str) -> Markup {

@@ -45,7 +45,7 @@ impl Health {
             Self::Unknown => t!("page-health-unknown"),
             Self::Waits => t!("page-health-waits"),
             Self::NoStandby => t!("page-health-no-standby"),
-            Self::Ready => t!("phase-ready"),
+            Self::Ready => t!("page-health-ready"),
         }
     }
 

@@ -80,7 +80,12 @@ impl Submitted {
             } else {
                 title.clone()
             };
-            fields.insert(0, Field::Refusal { title, lines: lines.clone() });
+            // A review has only hidden fields.
+            let homeless = faults.iter().map(|fault| fault.text.clone());
+            let homeless = homeless
+                .filter(|text| *text != title && !fields.contains(&Field::Fault(text.clone())));
+            let lines = homeless.chain(lines.iter().cloned()).collect();
+            fields.insert(0, Field::Refusal { title, lines });
         }
         form.fields = fields;
     }
@@ -167,6 +172,18 @@ mod tests {
         wanted.insert(1, Field::Fault("too short".to_owned()));
         wanted.insert(0, Field::Refusal { title: "changed".to_owned(), lines: Vec::new() });
         assert_eq!(page.forms()[0].fields, wanted);
+    }
+
+    #[test]
+    fn fault_without_a_visible_field_is_named_above_the_form() {
+        let input = Input::of_query("name=db");
+        input.add_fault("name", 0, "db is taken".to_owned());
+
+        let mut page = Page { lead: vec![Block::Form(form("m", ""))], ..Page::default() };
+        Submitted::refused("/a", input, &Failure::new("one fault")).restore(&mut page);
+
+        let (title, lines) = ("one fault".to_owned(), vec!["db is taken".to_owned()]);
+        assert_eq!(page.forms()[0].fields[0], Field::Refusal { title, lines });
     }
 
     #[test]

@@ -37,6 +37,7 @@ async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
     mistakes(customer)?;
     changed_offer(&market, customer)?;
     stale_form(&market, customer)?;
+    change_taken_back(customer)?;
     cheaper_plan(customer, provider)?;
     conversation(&market, customer, provider)?;
     command_line(&market)?;
@@ -50,6 +51,10 @@ async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
     customer.until(DB, &["60.00 €", " days 800.00 €", "Customer Kiel", "Verbindungen 50"])?;
     let table = customer.submit(&costs, "/statements", &[])?.answer.body;
     ensure!(table.contains("B-2") && table.contains(LEITWEG), "{table}");
+    let statement = market.get(CUSTOMER, "statements")?["items"][0]["metadata"]["name"].take();
+    customer
+        .go(&format!("/statements/{}", statement.as_str().unwrap_or_default()))?
+        .says(&["B-2", LEITWEG])?;
 
     customer.go(DB)?.says(&["The service runs until", "The data is deleted on"]).map(drop)
 }
@@ -153,6 +158,17 @@ fn stale_form(market: &Market<'_>, customer: &mut Visitor) -> Result<()> {
     Ok(())
 }
 
+fn change_taken_back(customer: &mut Visitor) -> Result<()> {
+    customer.order(&format!("{DB}/change?plan=m"), &[("reference", "B-3")])?;
+    let page = customer.until(DB, &["800.00 € 140.00 €", "Take the change back"])?;
+
+    customer.submit(&page, "/undo", &[])?.says(&["asked for the present state again"])?;
+
+    let page = customer.until(DB, &["The service is provided", "B-2"])?.text();
+    ensure!(!page.contains("140.00 €") && !page.contains("B-3"), "{page}");
+    Ok(())
+}
+
 /// A change that needs approval is rejected.
 fn cheaper_plan(customer: &mut Visitor, provider: &mut Visitor) -> Result<()> {
     let form = customer.go(&format!("{DB}/change?plan=m"))?;
@@ -176,6 +192,7 @@ fn conversation(market: &Market<'_>, customer: &mut Visitor, provider: &mut Visi
     let (secret, page) = (Canary::new(), customer.go(DB)?);
     customer.submit(&page, "/message", &[("text", &format!("Az. {}", secret.value))])?;
     customer.until("/", &["melde-db: One incident is open"])?;
+    customer.go(DB)?.says(&["One incident is open", "Show the incidents"])?;
 
     // The provider's work has waited since the report, not since the order began.
     let opened = market.get(PROVIDER, "incidents")?["items"][0]["metadata"]["created"].take();

@@ -138,3 +138,4 @@ page-was-is = { $label }: bisher { $was }, jetzt { $is }
 page-search-catalogue = Dienste suchen
 page-credits = Die Schrift ist Noto Sans (© Google, Apache-Lizenz 2.0). Die Symbole stammen von Lucide (© Lucide Contributors, ISC-Lizenz; Teile © Cole Bemis, MIT-Lizenz).
 page-runs-on = Läuft auf
+page-health-ready = in Betrieb

@@ -82,7 +82,7 @@ kind-contacts = Kontakte
 about-reject-exception = die Ausnahme { $name } ablehnen
 
 page-exception = Ausnahme { $name }
-page-cause-site = Standort { $site } ist ausgefallen, seine Kopien wurden neu platziert
+page-cause-site = Standort { $site } fiel aus, seine Kopien wurden neu platziert
 page-cause-cluster = keine Verbindung zum Cluster { $cluster }, seine Kopien wurden neu platziert
 page-exceptions-rejected = { $count ->
     [one] Eine Ausnahme wurde abgelehnt

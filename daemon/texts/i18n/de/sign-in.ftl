@@ -58,5 +58,5 @@ sign-in-leave-provider = Auch bei Ihrer Organisation abmelden
 sign-in-rule-too-many = Die Regeln des Portals geben einem Konto mehr als { $most } Fachverfahren. Fassen Sie Namen in signIn.rules zusammen, etwa als kfz-*
 sign-in-other-account = Abmelden, um ein anderes Konto zu wählen
 broker-other-client = Diese Instanz gehört dem Client { $client }. Wurde er umbenannt, tragen Sie seinen Namen in formerNames ein
-page-release-needs-key = Die Daten früher löschen lassen kann nur jemand mit persönlichem Schlüssel. Wenden Sie sich an Ihren Administrator.
+page-release-needs-key = Sie müssen nichts mehr tun: Der Anbieter löscht die Daten am Ende der Aufbewahrung. Früher löschen lassen kann sie nur jemand mit persönlichem Schlüssel, etwa Ihr Administrator.
 statements-without-requests = Leitweg-ID und Bestellzeichen bleiben leer, weil sie versiegelt sind. Nennen Sie die Passphrase eines Benutzers mit dem Bestellschlüssel mit --passphrase-source, oder laden Sie die Tabelle in „verbund ui“ herunter.

@@ -138,3 +138,4 @@ page-was-is = { $label }: was { $was }, is now { $is }
 page-search-catalogue = Search services
 page-credits = The font is Noto Sans (© Google, Apache License 2.0). The icons are from Lucide (© Lucide Contributors, ISC License; parts © Cole Bemis, MIT License).
 page-runs-on = Runs on
+page-health-ready = ready

@@ -58,5 +58,5 @@ sign-in-leave-provider = Sign out at your organisation, too
 sign-in-rule-too-many = the portal's rules give one account more than { $most } workloads. Combine names in signIn.rules, such as kfz-*
 sign-in-other-account = Sign out to choose another account
 broker-other-client = this instance belongs to the client { $client }. If that was renamed, add its name to formerNames
-page-release-needs-key = Only somebody with a personal key can have the data deleted earlier. Ask your administrator.
+page-release-needs-key = There is nothing left to do: the provider deletes the data when the retention ends. Only somebody with a personal key, such as your administrator, can have it deleted earlier.
 statements-without-requests = Leitweg-ID and reference stay empty, because they are sealed. Give the passphrase of a user with the order key with --passphrase-source, or download the table in "verbund ui".

@@ -1,5 +1,7 @@
 //! The incidents of an order, each as a conversation that only customer and provider can read.
 
+use std::sync::Arc;
+
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::catalogue::{IncidentMessage, Order};
@@ -18,14 +20,33 @@ use crate::server::input::Input;
 /// The number of closed incidents shown.
 const SHOWN: usize = 20;
 
-pub fn section(opened: &Opened<'_>) -> Option<Section> {
+/// Returns the incidents of an order, the newest first.
+fn all(opened: &Opened<'_>) -> Vec<(Arc<Resource>, Incident)> {
     let order = &opened.found.order;
     let mut all = opened.shop.ui.live.of_workload(Kind::Incident, order.name.as_str());
     all.sort_by(|one, other| other.metadata.created.cmp(&one.metadata.created));
-    let all = all.iter().filter_map(|one| Some((&**one, from_resource::<Incident>(one).ok()?)));
+
+    let all = all
+        .into_iter()
+        .filter_map(|one| from_resource::<Incident>(&one).ok().map(|incident| (one, incident)));
     // After a withdrawn order, another organisation may have a workload of its name.
-    let all = all.filter(|(_, incident)| incident.organisation == order.provider);
-    let (closed, open): (Vec<_>, Vec<_>) = all.partition(|(_, incident)| incident.resolved);
+    all.filter(|(_, incident)| incident.organisation == order.provider).collect()
+}
+
+/// Points to the open incidents, because their tab is not the first.
+pub fn alert(opened: &Opened<'_>) -> Option<Block> {
+    let count = all(opened).iter().filter(|(_, incident)| !incident.resolved).count();
+    (count > 0).then(|| Block::Alert {
+        tone: Tone::Warning,
+        title: t!("page-has-incidents", count = count),
+        lines: vec![Cell::link(t!("page-to-incidents"), "#incidents")],
+    })
+}
+
+pub fn section(opened: &Opened<'_>) -> Option<Section> {
+    let order = &opened.found.order;
+    let (closed, open): (Vec<_>, Vec<_>) =
+        all(opened).into_iter().partition(|(_, incident)| incident.resolved);
 
     let mut blocks = Vec::new();
     if opened.party.is_customer && !order.state.is_final() {

@@ -115,7 +115,7 @@ impl Opened<'_> {
         let mut text =
             t!("page-service-of", service = shop.title(&order.entry), provider = provider);
         let has_work = self.party.is_provider && Due::of(order, now()).is_some();
-        let lead = match tone {
+        let mut lead = match tone {
             // The provider's section says the same.
             Some(Tone::Info) if has_work => Vec::new(),
             Some(tone) => vec![Block::Alert { tone, title: meaning, lines }],
@@ -124,6 +124,8 @@ impl Opened<'_> {
                 Vec::new()
             }
         };
+
+        lead.extend(incidents::alert(self));
 
         let end = if order.serves(now()) { t!("page-order-notice") } else { t!("page-order-end") };
         let mut buttons = self.buttons().into_iter();
@@ -147,7 +149,10 @@ impl Opened<'_> {
     fn figures(&self, statement: Option<&MonthlyStatement>) -> Vec<(String, Cell)> {
         let order = &self.found.order;
         let plan = self.offer.and_then(|offer| offer.plan(&order.plan));
-        let monthly = plan.map(|plan| numbers::euros(plan.price(Unit::Month).unwrap_or_default()));
+        let is_charged = order.serves(now()) || self.is_waiting();
+        let monthly = plan
+            .filter(|_| is_charged)
+            .map(|plan| numbers::euros(plan.price(Unit::Month).unwrap_or_default()));
 
         let others = match statement {
             Some(one) => [
@@ -176,12 +181,15 @@ impl Opened<'_> {
         )
     }
 
+    const fn is_waiting(&self) -> bool {
+        matches!(self.found.order.state, OrderState::Waiting | OrderState::Providing)
+    }
+
     /// Returns what the user can do, the most likely first.
     fn buttons(&self) -> Vec<Cell> {
         let (Party { is_customer, is_provider }, order) = (self.party, &self.found.order);
         let (here, serves) = (path("/orders", order.name.as_str()), order.serves(now()));
         let has_access = serves && order.access.is_some() && self.keys.is_some();
-        let is_waiting = matches!(order.state, OrderState::Waiting | OrderState::Providing);
 
         let all = [
             (
@@ -197,7 +205,7 @@ impl Opened<'_> {
                 format!("{here}/change"),
             ),
             (is_customer && serves, t!("page-order-incident"), "#incidents".to_owned()),
-            (is_customer && is_waiting, t!("page-to-home"), "/".to_owned()),
+            (is_customer && self.is_waiting(), t!("page-to-home"), "/".to_owned()),
             (
                 is_customer && order.state == OrderState::Closed,
                 t!("page-order-service"),
@@ -253,10 +261,16 @@ impl Opened<'_> {
         rows.extend(offers::rows(agreed.unwrap_or_default()));
         rows.extend(order.activated.map(|since| (t!("page-active-since"), local(since).into())));
 
-        let wanted =
-            [t!("column-until"), t!("order-consent"), t!("order-export"), t!("offer-last-drill")];
+        let until = if order.state == OrderState::Retained {
+            t!("page-data-until")
+        } else {
+            t!("page-runs-until")
+        };
+        rows.extend(order.until.map(|at| (until, local(at).into())));
+
+        let wanted = [t!("order-consent"), t!("order-export"), t!("offer-last-drill")];
         let is_shown =
-            |name: &String| wanted.contains(name) && !(shop.is_internet && *name == wanted[1]);
+            |name: &String| wanted.contains(name) && !(shop.is_internet && *name == wanted[0]);
         rows.extend(fact_rows(view::facts(order)).into_iter().filter(|(name, _)| is_shown(name)));
 
         let request = self.keys.map(|keys| match keys.request(order, &order.request) {
@@ -289,7 +303,13 @@ impl Opened<'_> {
         let wanted = order.wanted.as_ref()?;
         let before = rows(&order.version, &order.plan, &order.request)?;
         let after = rows(&wanted.version, &wanted.plan, &wanted.request)?;
-        Some(section("wanted", t!("order-wanted"), vec![order_form::compared(&before, &after)]))
+
+        let mut blocks = vec![order_form::compared(&before, &after)];
+        if self.party.is_customer && self.keys.is_some() && !wanted.approved && before != after {
+            let form = order_steps::form(self.found, "undo", Vec::new(), t!("page-undo-change"));
+            blocks.extend([Block::Text(t!("page-undo-change-text")), Block::Form(form)]);
+        }
+        Some(section("wanted", t!("order-wanted"), blocks))
     }
 
     fn history(&self) -> Option<Section> {

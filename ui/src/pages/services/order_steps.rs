@@ -2,12 +2,14 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_model::catalogue::{Decimal, OrderName, Unit};
+use verbund_model::catalogue::{Decimal, Order, OrderName, Unit};
 use verbund_model::view::Kind;
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::services::catalogue;
+use verbund_operations::services::order::customer::OrderSpec;
 use verbund_operations::services::order::ending::{self, Effect, Request};
 use verbund_operations::services::order::fulfil::Progress;
+use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::sealed::Access;
 use verbund_operations::services::order::{Due, Found, fulfil, history, report_usage};
 use verbund_operations::workloads::ticket;
@@ -187,6 +189,7 @@ pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<Str
                 .await?
         }
         "resolved" => ticket::close_incident(form.parse("incident")?),
+        "undo" => return undo_change(ui, &found).await.map(|()| back),
         "fulfil" => return record_work(ui, &mut found, form).await.map(|()| back),
         "end" => return end(ui, &found, Request::End, form).await.map(|()| back),
         "release" => return end(ui, &found, Request::ReleaseData, form).await.map(|()| back),
@@ -220,6 +223,20 @@ async fn record_work(ui: &WebUi, found: &mut Found, form: &Input) -> Result<(), 
     | Progress::Declined(text)
     | Progress::Idle(text)) = fulfil::by_hand(&ui.writer().await?, found, access.as_ref()).await?;
     ui.results.tell(Tone::Info, heading(&text));
+    Ok(())
+}
+
+/// Replaces a waiting change with a change to what the order already has.
+async fn undo_change(ui: &WebUi, found: &Found) -> Result<(), Failure> {
+    let (order, keys) = (&found.order, OrderKeys::open(&ui.client).await?);
+    let present = OrderSpec::of(&Order { wanted: None, ..order.clone() }, &keys);
+    let present = present.ok_or_else(|| Failure::usage(t!("page-order-unreadable")))?;
+
+    if let Some(step) = present.step(&ui.client, &keys, &order.name, Some(found)).await? {
+        let accepted = ui.write_if(step).await?;
+        ui.live.reach_accepted(Kind::Order, order.name.as_str(), &accepted).await;
+    }
+    ui.results.tell(Tone::Good, t!("page-done-undo"));
     Ok(())
 }
 

@@ -97,7 +97,10 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     sections.push(section("list", t!("kind-statements"), blocks));
 
     Page {
-        title: t!("page-costs-in", month = month_name(*month)),
+        title: match *month == Month::of(now()) {
+            true => t!("page-costs-until-now", month = month_name(*month)),
+            false => t!("page-costs-in", month = month_name(*month)),
+        },
         head: Head { figures: offers::rows(figures), ..Head::default() },
         lead: orders::areas(&shop.me, "/statements").into_iter().collect(),
         sections,
@@ -147,12 +150,10 @@ pub fn sums(one: &MonthlyStatement) -> Block {
     Block::Facts(rows)
 }
 
-pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
-    let shop = Shop::of(ui);
-    let stored = ui
-        .live
-        .one_typed::<MonthlyStatement>(Kind::Statement, name)
-        .filter(|one| shop.shows_statement(one))?;
+pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
+    let (shop, stored) =
+        (Shop::of(ui), ui.live.one_typed::<MonthlyStatement>(Kind::Statement, name));
+    let Some(stored) = stored.filter(|one| shop.shows_statement(one)) else { return Ok(None) };
     let one = statement::at(&stored, now());
 
     let head = Head {
@@ -166,15 +167,38 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     };
     let lines = Block::Table(listing(t!("page-order-costs"), view::lines(&one)));
     let blocks = vec![sums(&one), lines, Block::Text(t!("page-statement-text"))];
+    let mut sections = vec![section("costs", t!("page-order-costs"), blocks)];
+
+    // Accounting needs the references that the customer gave.
+    let request = requests(&shop, std::slice::from_ref(&stored))
+        .await?
+        .into_values()
+        .next()
+        .unwrap_or_default();
+    let mut references = fact_rows(view::request(&request));
+    references.retain(|(name, _)| *name != t!("offer-parameters"));
+    if !references.is_empty() {
+        sections.push(section("request", t!("page-for-invoice"), vec![Block::Facts(references)]));
+    }
 
     let title =
         t!("page-statement-title", order = one.order.as_str(), month = month_name(one.month));
-    Some(Page {
-        title,
-        head,
-        sections: vec![section("costs", t!("page-order-costs"), blocks)],
-        ..Page::default()
-    })
+    Ok(Some(Page { title, head, sections, ..Page::default() }))
+}
+
+/// Opens the requests behind those statements in which the user has a part.
+async fn requests(
+    shop: &Shop<'_>,
+    all: &[Arc<MonthlyStatement>],
+) -> Result<statement::Requests, Failure> {
+    let ui = shop.ui;
+    let Some(keys) = orders::keys(ui, &shop.me).await? else {
+        return Ok(statement::Requests::new());
+    };
+
+    let own = all.iter().filter(|one| shop.party(&one.customer, &one.provider).is_any());
+    let own = own.filter_map(|one| ui.live.one_typed::<Order>(Kind::Order, one.order.as_str()));
+    Ok(statement::requests(&keys, own.inspect(|order| ui.note_opened(&order.name))).await)
 }
 
 /// Returns the chosen statements in the format FOCUS.
@@ -182,14 +206,7 @@ pub async fn file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     let (shop, now) = (Shop::of(ui), now());
     let Chosen { month, all, .. } = &*Chosen::of(&shop, orders::scope(&shop.me, form).0, form);
 
-    let own = all.iter().filter(|one| shop.party(&one.customer, &one.provider).is_any());
-    let own = own.filter_map(|one| ui.live.one_typed::<Order>(Kind::Order, one.order.as_str()));
-    let requests = match orders::keys(ui, &shop.me).await? {
-        Some(keys) => {
-            statement::requests(&keys, own.inspect(|order| ui.note_opened(&order.name))).await
-        }
-        None => statement::Requests::new(),
-    };
+    let requests = requests(&shop, all).await?;
 
     let all: Vec<MonthlyStatement> =
         all.iter().map(|one| statement::at(one, now).into_owned()).collect();

@@ -18,7 +18,7 @@ use verbund_texts::{listed, local_of, t};
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Table, Tone};
 use crate::pages::workloads::moves::verb;
-use crate::parts::health::{self, Assessed};
+use crate::parts::health::{self, Assessed, Health};
 use crate::parts::shop::Shop;
 use crate::parts::sites::silences;
 use crate::parts::workloads::runs;
@@ -88,27 +88,27 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let is_due = |change: &Arc<ChangeTicket>| {
         change.workload == workload.name && change.kind == ChangeKind::Emergency && !change.closed
     };
-    if let Some(change) =
-        ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine)
-    {
-        let title = heading(&reviews::cause(ui, &change.description));
-        lead.push(Block::Alert {
-            tone: Tone::Info,
-            title,
-            lines: vec![Cell::link(t!("page-review-due"), "/todo#reviews")],
-        });
-    }
+    let due =
+        ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine);
+    lead.extend(
+        due.iter().map(|change| {
+            Block::alert(Tone::Info, heading(&reviews::cause(ui, &change.description)))
+        }),
+    );
 
-    let head = head(ui, &workload, placement.as_ref(), moves.into_iter().next()).await?;
+    let review = due.map(|_| Cell::link(t!("page-review-due"), "/todo#reviews"));
+    let head = head(ui, &workload, placement.as_ref(), moves.into_iter().next(), review).await?;
     Ok(Some(Page { title: name.to_owned(), head, lead, sections, ..Page::default() }))
 }
 
-/// `first_move` is the most fitting one that the user may start.
+/// `first_move` is the most fitting one that the user may start. A `review` that is due comes before
+/// it, unless the workload needs help.
 async fn head(
     ui: &WebUi,
     workload: &Arc<Workload>,
     placement: Option<&Placement>,
     first_move: Option<Cell>,
+    review: Option<Cell>,
 ) -> Result<Head, Failure> {
     let Assessed { health, detail, .. } = health::one(ui, workload).await?;
     let at = |role| {
@@ -122,7 +122,8 @@ async fn head(
         .copies_files()
         .then(|| Cell::link(t!("column-files"), format!("{here}/files")));
     let output = Cell::link(t!("page-output"), format!("{here}/output"));
-    let mut buttons = first_move.into_iter().chain([output]).chain(files);
+    let first = if health == Health::Ready { [review, first_move] } else { [first_move, review] };
+    let mut buttons = first.into_iter().flatten().chain([output]).chain(files);
 
     Ok(Head {
         state: Some(Cell::marked(health.tone(), health.text())),
