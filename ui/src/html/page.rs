@@ -103,6 +103,8 @@ pub struct Card {
     pub price: Option<(String, String)>,
     pub facts: Vec<(String, String)>,
     pub action: Option<Cell>,
+    /// Says where the title's link leads, because the card does not look like a link.
+    pub cue: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -127,6 +127,7 @@ impl<'a> Renderer<'a> {
                 @if let Some((figure, words)) = &card.price { p.price { strong { (figure) } " " (words) } }
                 @if !card.facts.is_empty() { dl { @for (name, value) in &card.facts { div { dt { (name) } dd { (value) } } } } }
                 @if let Some(action) = &card.action { (self.button(action, false)) }
+                @if let Some(cue) = &card.cue { span.button aria-hidden="true" { (cue) } }
             }
         }
     }

@@ -43,6 +43,7 @@ fn all_texts_are_escaped() {
         price: Some(pair()),
         facts: vec![pair()],
         action: Some(cell()),
+        cue: Some(evil.into()),
     };
     let step =
         AxisStep { text: evil.into(), time: evil.into(), bar: Bar::of(1, 1, 2), tone: Tone::Bad };

@@ -63,6 +63,7 @@ pub fn card(shop: &Shop<'_>, entry: &catalogue::Card) -> Card {
         },
         tags: state.map(|state| Cell::marked(Tone::Info, state)).into_iter().chain(tags).collect(),
         price: entry.offered.as_ref().map(lowest_price),
+        cue: entry.offered.is_some().then(|| t!("page-show-plans")),
         ..Card::default()
     }
 }
