@@ -58,6 +58,15 @@ pub fn month_name(month: Month) -> String {
     name.unwrap_or(text)
 }
 
+/// Returns the heading for the costs of a month.
+pub fn title(month: Month, has_ended: bool) -> String {
+    let month = month_name(month);
+    match has_ended {
+        true => t!("page-costs-in", month = month),
+        false => t!("page-costs-so-far", month = month),
+    }
+}
+
 /// Draws the latest months. `address` returns the page of one.
 pub fn chart(all: &ByMonth, address: impl Fn(Month) -> String) -> Block {
     let column = |(month, sum): (&Month, &Decimal)| Column {

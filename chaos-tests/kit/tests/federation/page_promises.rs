@@ -162,7 +162,13 @@ fn change_taken_back(customer: &mut Visitor) -> Result<()> {
     customer.order(&format!("{DB}/change?plan=m"), &[("reference", "B-3")])?;
     let page = customer.until(DB, &["800.00 € 140.00 €", "Take the change back"])?;
 
-    customer.submit(&page, "/undo", &[])?.says(&["asked for the present state again"])?;
+    // The review of a further change compares with the present plan, not with the waiting one.
+    let form = customer.go(&format!("{DB}/change"))?;
+    form.says(&["This one replaces it"])?;
+    let review = customer.submit(&form, REVIEW, &[("reference", "B-4")])?;
+    review.says(&["800.00 € 140.00 €", "B-2 B-4", "This one replaces it"])?;
+
+    customer.submit(&page, "/undo", &[])?.says(&["You have taken the change back"])?;
 
     let page = customer.until(DB, &["The service is provided", "B-2"])?.text();
     ensure!(!page.contains("140.00 €") && !page.contains("B-3"), "{page}");
@@ -281,7 +287,8 @@ async fn provider_offers_a_running_workload_with_a_form() -> Result<()> {
         [Ui::start(&federation.cli, CUSTOMER).await?, Ui::start(&federation.cli, PROVIDER).await?];
     let [customer, provider] = &mut [Visitor::of(&pages[0])?, Visitor::of(&pages[1])?];
 
-    provider.until("/workloads", &["postgresql-muster", "Sort"])?;
+    market.run(COORDINATOR, "update org o1 --display-name Landesrechenzentrum")?;
+    provider.until("/workloads?q=landesrechen", &["postgresql-muster", "Sort"])?;
     provider.go("/workloads/postgresql-muster")?.says(&["Offer as a service", "no RTO stated"])?;
     let form = provider.go("/offer?workload=postgresql-muster")?;
     let mut typed = vec![

@@ -102,10 +102,7 @@ pub fn page(ui: &WebUi) -> Page {
             },
             figures: vec![
                 (t!("page-services"), Cell::link(own.open().count().to_string(), "/orders")),
-                (
-                    t!("page-costs-so-far", month = costs::month_name(month)),
-                    Cell::link(costs, "/statements"),
-                ),
+                (costs::title(month, false), Cell::link(costs, "/statements")),
                 (t!("page-open-incidents"), incidents.to_string().into()),
             ],
             action: Some(Cell::link(t!("page-order-service"), "/catalogue")),

@@ -21,9 +21,8 @@ use crate::server::input::Input;
 const SHOWN: usize = 20;
 
 /// Returns the incidents of an order, the newest first.
-fn all(opened: &Opened<'_>) -> Vec<(Arc<Resource>, Incident)> {
-    let order = &opened.found.order;
-    let mut all = opened.shop.ui.live.of_workload(Kind::Incident, order.name.as_str());
+pub fn of(shop: &Shop<'_>, order: &Order) -> Vec<(Arc<Resource>, Incident)> {
+    let mut all = shop.ui.live.of_workload(Kind::Incident, order.name.as_str());
     all.sort_by(|one, other| other.metadata.created.cmp(&one.metadata.created));
 
     let all = all
@@ -35,7 +34,7 @@ fn all(opened: &Opened<'_>) -> Vec<(Arc<Resource>, Incident)> {
 
 /// Points to the open incidents, because their tab is not the first.
 pub fn alert(opened: &Opened<'_>) -> Option<Block> {
-    let count = all(opened).iter().filter(|(_, incident)| !incident.resolved).count();
+    let count = opened.incidents.iter().filter(|(_, incident)| !incident.resolved).count();
     (count > 0).then(|| Block::Alert {
         tone: Tone::Warning,
         title: t!("page-has-incidents", count = count),
@@ -46,7 +45,7 @@ pub fn alert(opened: &Opened<'_>) -> Option<Block> {
 pub fn section(opened: &Opened<'_>) -> Option<Section> {
     let order = &opened.found.order;
     let (closed, open): (Vec<_>, Vec<_>) =
-        all(opened).into_iter().partition(|(_, incident)| incident.resolved);
+        opened.incidents.iter().partition(|(_, incident)| incident.resolved);
 
     let mut blocks = Vec::new();
     if opened.party.is_customer && !order.state.is_final() {

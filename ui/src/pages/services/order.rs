@@ -1,12 +1,14 @@
 //! The page of one order.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_machine::ORDER_HISTORY;
 use verbund_model::catalogue::{MonthlyStatement, Offer, OrderEvent, OrderState, Unit};
-use verbund_model::view::Kind;
+use verbund_model::resource::Incident;
+use verbund_model::view::{Kind, Resource};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::{Due, Found, history, statement};
 use verbund_texts::{local, t};
@@ -37,6 +39,7 @@ pub struct Opened<'a> {
     pub history: Option<&'a [OrderEvent]>,
     /// Whether the log format has a history and sealed messages.
     pub has_history: bool,
+    pub incidents: Vec<(Arc<Resource>, Incident)>,
 }
 
 pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
@@ -59,7 +62,8 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     };
 
     let (keys, offer, history) = (keys.as_ref(), offer.as_deref(), history.as_deref());
-    let opened = Opened { shop: &shop, found: &found, party, keys, offer, history, has_history };
+    let (shop, found, incidents) = (&shop, &found, incidents::of(&shop, order));
+    let opened = Opened { shop, found, party, keys, offer, history, has_history, incidents };
     let statements = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{name}."));
     let statements: Vec<_> =
         statements.iter().map(|one| statement::at(one, now()).into_owned()).collect();
@@ -156,13 +160,7 @@ impl Opened<'_> {
 
         let others = match statement {
             Some(one) => [
-                (
-                    match one.closed {
-                        true => t!("page-costs-closed", month = costs::month_name(one.month)),
-                        false => t!("page-costs-so-far", month = costs::month_name(one.month)),
-                    },
-                    numbers::euros(one.total),
-                ),
+                (costs::title(one.month, one.closed), numbers::euros(one.total)),
                 (t!("column-availability"), view::availability(one)),
             ],
             None => [

@@ -168,8 +168,10 @@ fn page(shop: &Shop<'_>, subject: &Subject<'_>, input: &Input) -> Page {
         ..Form::default()
     };
     let blocks = vec![Block::Form(form), Block::Text(t!("page-order-sealed-text"))];
+    let waits = order.is_some_and(|order| order.wanted.is_some());
     Page {
         title,
+        lead: Vec::from_iter(waits.then(|| Block::alert(Tone::Info, t!("page-replaces-change")))),
         head: Head {
             text: t!("page-order-first-step", provider = shop.called(provider)),
             ..Head::default()

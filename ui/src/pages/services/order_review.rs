@@ -50,7 +50,7 @@ struct Checked {
     spec: OrderSpec,
     published: Published,
     plan: ServicePlan,
-    /// The running order that it changes, and what its customer has asked for last.
+    /// The running order that it changes, and its present plan and settings.
     running: Option<(Found, Option<OrderSpec>)>,
     changes_only_consent: bool,
     /// `None` if the order is like this already.
@@ -125,7 +125,8 @@ async fn check(shop: &Shop<'_>, form: &Input) -> Result<Checked, Failure> {
 
     let changes_only_consent =
         order.is_some_and(|order| is_running && spec.changes_only_consent(order, &keys));
-    let running = existing.filter(|_| is_running).map(|found| (found, before));
+    let present = order.and_then(|order| OrderSpec::present(order, &keys));
+    let running = existing.filter(|_| is_running).map(|found| (found, present));
     Ok(Checked { name, spec, published, plan, running, changes_only_consent, step, address })
 }
 
@@ -284,6 +285,9 @@ fn consequences(shop: &Shop<'_>, checked: &Checked) -> Vec<String> {
         .iter()
         .any(|price| !matches!(Unit::named(&price.unit), Some(Unit::Once | Unit::Month)));
     let others = [
+        order
+            .is_some_and(|order| order.wanted.is_some() && !checked.changes_only_consent)
+            .then(|| t!("page-replaces-change")),
         order.is_some_and(|order| order.consent != spec.consent).then(|| t!("page-next-consent")),
         (order.is_some() && plan.price(Unit::Once).is_some()).then(|| t!("page-next-no-set-up")),
         is_used.then(|| t!("page-next-usage")),

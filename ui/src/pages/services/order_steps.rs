@@ -2,7 +2,7 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_model::catalogue::{Decimal, Order, OrderName, Unit};
+use verbund_model::catalogue::{Decimal, OrderName, Unit};
 use verbund_model::view::Kind;
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::services::catalogue;
@@ -229,7 +229,7 @@ async fn record_work(ui: &WebUi, found: &mut Found, form: &Input) -> Result<(), 
 /// Replaces a waiting change with a change to what the order already has.
 async fn undo_change(ui: &WebUi, found: &Found) -> Result<(), Failure> {
     let (order, keys) = (&found.order, OrderKeys::open(&ui.client).await?);
-    let present = OrderSpec::of(&Order { wanted: None, ..order.clone() }, &keys);
+    let present = OrderSpec::present(order, &keys);
     let present = present.ok_or_else(|| Failure::usage(t!("page-order-unreadable")))?;
 
     if let Some(step) = present.step(&ui.client, &keys, &order.name, Some(found)).await? {

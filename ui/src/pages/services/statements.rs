@@ -97,10 +97,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     sections.push(section("list", t!("kind-statements"), blocks));
 
     Page {
-        title: match *month == Month::of(now()) {
-            true => t!("page-costs-until-now", month = month_name(*month)),
-            false => t!("page-costs-in", month = month_name(*month)),
-        },
+        title: costs::title(*month, *month != Month::of(now())),
         head: Head { figures: offers::rows(figures), ..Head::default() },
         lead: orders::areas(&shop.me, "/statements").into_iter().collect(),
         sections,

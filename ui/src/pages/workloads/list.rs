@@ -20,7 +20,7 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
 
     let mut all = health::all(ui).await?;
     let (is_first, wanted) = (all.is_empty(), input.get("q").to_lowercase());
-    all.retain(|one| fits(ui, one, input, &wanted));
+    all.retain(|one| fits(&shop, one, input, &wanted));
 
     let mut others = form_urlencoded::Serializer::new(String::new());
     others.extend_pairs(
@@ -78,15 +78,18 @@ fn copies(one: &Assessed) -> impl Iterator<Item = &PlacedCopy> {
 
 /// Returns true if a workload passes all filters but that for the state. `wanted` is the search
 /// text in lower case.
-fn fits(ui: &WebUi, one: &Assessed, input: &Input, wanted: &str) -> bool {
+fn fits(shop: &Shop<'_>, one: &Assessed, input: &Input, wanted: &str) -> bool {
     let (workload, site, organisation) = (&one.workload, input.get("site"), input.get("org"));
     let is_at_site = |copy: &PlacedCopy| {
-        let cluster = ui.live.one_typed::<Cluster>(Kind::Cluster, copy.cluster.as_str());
+        let cluster = shop.ui.live.one_typed::<Cluster>(Kind::Cluster, copy.cluster.as_str());
         cluster.is_some_and(|cluster| cluster.site.as_str() == site)
     };
     let names = [workload.name.as_str(), workload.organisation.as_str()].into_iter();
     let names = names.chain(workload.customer.as_ref().map(|name| name.as_str()));
-    names.chain(copies(one).map(|copy| copy.cluster.as_str())).any(|name| name.contains(wanted))
+    let mut names = names.chain(copies(one).map(|copy| copy.cluster.as_str()));
+
+    (names.any(|name| name.contains(wanted))
+        || shop.called(&workload.organisation).to_lowercase().contains(wanted))
         && (organisation.is_empty() || workload.organisation.as_str() == organisation)
         && (site.is_empty() || copies(one).any(is_at_site))
 }

@@ -83,6 +83,12 @@ impl OrderSpec {
         })
     }
 
+    /// Like [`Self::of`], but ignores a change that waits.
+    #[must_use]
+    pub fn present(order: &Order, keys: &OrderKeys) -> Option<Self> {
+        Self::of(&Order { wanted: None, ..order.clone() }, keys)
+    }
+
     /// Returns what the customer asked for last, with a patch. Fails if the order has ended, so that
     /// a late patch does not place it again.
     pub fn patched(order: &Order, keys: &OrderKeys, patch: Patch) -> Result<Self, Failure> {
