@@ -107,7 +107,7 @@ impl Ui {
     }
 
     /// Sends a raw request, which no browser would send, and returns the answer. `head` contains
-    /// header lines that end with `\r `.
+    /// header lines that end with `\r\n`.
     pub async fn raw(&self, request: &str, head: &str) -> Result<String> {
         exchange(self.port, request, head, "").await
     }
@@ -261,6 +261,11 @@ impl Browser {
             self.command("POST", &format!("/element/{element}/click"), &json!({})).await
         };
         until_async(&format!("a button {text:?}"), TIMEOUT, click).await.map(drop)
+    }
+
+    /// Deletes the cookies of the open page.
+    pub async fn forget_cookies(&self) -> Result<()> {
+        self.command("DELETE", "/cookie", &json!({})).await.map(drop)
     }
 
     /// Returns the problems that axe-core finds on the open page. `axe` is its source code.

@@ -68,14 +68,15 @@ impl Keycloak {
             ["PORTAL_SECRET", "PROGRAM_SECRET", "KC_BOOTSTRAP_ADMIN_PASSWORD"]
                 .map(|name| (name, PASSWORD)),
         );
-        self.process = Some(Process::spawn("Keycloak", &mut command, log)?);
-        let process = self.process.as_ref().context("Keycloak's process")?;
+        let process = Process::spawn("Keycloak", &mut command, log)?;
 
         until_blocking("Keycloak", START, || match process.is_alive() {
             true => self.administrator().map(drop).with_context(|| process.log_tail()),
             false => Ok(()),
         })?;
         ensure!(process.is_alive(), "Keycloak has stopped: {}", process.log_tail());
+
+        self.process = Some(process);
         Ok(self)
     }
 

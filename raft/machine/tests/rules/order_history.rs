@@ -157,8 +157,8 @@ fn time_without_a_report_is_not_available() {
         market.scenario.federation.act(&agent, observe);
     };
 
-    for fault in [agent_stops, agent_loses_its_cluster] {
-        let mut market = Market::new();
+    let day_after = |fault: fn(&mut Market), format| {
+        let mut market = Market::with_format(format);
         market.activate(&["nord"]);
         market.wait(10 * MINUTE);
         fault(&mut market);
@@ -167,8 +167,13 @@ fn time_without_a_report_is_not_available() {
         market.wait(DAY);
         let mut after = market.statement("2026-01");
         after.advance(market.scenario.federation.clock);
-        assert_eq!(after.measured_millis, before.measured_millis);
-        assert!(after.unmeasured_millis >= DAY, "{after:?}");
+        (after.measured_millis - before.measured_millis, after.unmeasured_millis)
+    };
+
+    for fault in [agent_stops, agent_loses_its_cluster] {
+        let (measured, unmeasured) = day_after(fault, verbund_machine::FORMAT);
+        assert!(measured == 0 && unmeasured >= DAY, "{measured}, {unmeasured}");
+        assert!(day_after(fault, 6).0 >= DAY, "control: log format 6 counts the day");
     }
 }
 

@@ -77,12 +77,40 @@ impl Clerk {
         Ok(())
     }
 
+    async fn sign_out(&mut self) -> Result<()> {
+        self.click("Abmelden").await?;
+        self.sees("Auch bei Ihrer Organisation abmelden").await
+    }
+
+    /// Times of today have no date on the screen, but need one on paper.
+    async fn print(&self) -> Result<()> {
+        let time = "return document.querySelector('main time').textContent";
+        let on_screen = self.browser.run(time).await?;
+        let on_paper = format!("dispatchEvent(new Event('beforeprint')); {time}");
+        let on_paper = self.browser.run(&on_paper).await?;
+
+        ensure!(
+            on_paper.to_string().matches('.').count() == 2,
+            "{on_screen}, printed as {on_paper}"
+        );
+        Ok(())
+    }
+
+    async fn has_access_data(&self) -> Result<bool> {
+        let script = "return document.body.textContent.includes('db.dataport.example')";
+        Ok(self.browser.run(script).await? == true)
+    }
+
     /// The Back button must not sign in the next person at this browser.
     async fn sign_out_and_in(&mut self) -> Result<()> {
-        self.click("Abmelden").await?;
-        self.sees("Auch bei Ihrer Organisation abmelden").await?;
+        // The control: without the portal's cookie, Keycloak does not ask.
+        self.sign_out().await?;
+        self.browser.forget_cookies().await?;
         self.browser.run("history.back()").await?;
+        self.sees("Der Dienst ist bereitgestellt").await?;
 
+        self.sign_out().await?;
+        self.browser.run("history.back()").await?;
         self.browser.until("#kc-form-login", "Passwort").await?;
         self.browser.fill("#password", PASSWORD).await?;
         self.click("Anmelden").await?;
@@ -136,14 +164,18 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
     clerk.order().await?;
     clerk.sign_out_and_in().await?;
     clerk.change_report_and_end().await?;
+    clerk.print().await?;
     println!("signed out and in, changed, reported an incident and gave notice");
 
     let bearer = format!("Host: x\r\nAuthorization: Bearer {}\r\n", keycloak.program()?);
     let orders = Message::exchange(portal.ports[0], "GET /v1/orders/kiel-postgresql", &bearer, "")?;
     ensure!(orders.status() == 200 && orders.body.contains("B-2027-1"), "{orders:?}");
 
+    ensure!(clerk.has_access_data().await?, "the order's page lacks its access data");
     keycloak.disable(&sub.value)?;
     clerk.browser.until("body", "Sie sind nicht mehr angemeldet").await?;
+    ensure!(!clerk.has_access_data().await?, "the access data outlasts the session");
+
     clerk.browser = Browser::start(&federation.cli, "de").await?;
     clerk.sign_in(&portal, "kantine").await?;
     clerk.sees("nicht freigeschaltet").await?;
