@@ -56,6 +56,9 @@ fn main() -> ExitCode {
         failure.report();
         return failure.exit().into();
     }
+    // It takes 3 MiB, and some commands run for months.
+    drop(command);
+
     let cli = match Cli::from_arg_matches(&matches) {
         Ok(cli) => cli,
         Err(error) => return usage(&error, &arguments),

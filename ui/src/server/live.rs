@@ -399,6 +399,10 @@ impl Lists for Live {
         Ok(self.mirror_of(kind).every(kind))
     }
 
+    async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {
+        self.mirror_of(kind).parts(kind, fields).await
+    }
+
     async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(
         &self,
         kind: Kind,

@@ -13,7 +13,7 @@ use verbund_model::resource::Millis;
 use verbund_model::view::{Change, Kind, Resource};
 
 use crate::cache::lists::{Lists, Typed};
-use crate::cache::stored::{CachedResource, Shared};
+use crate::cache::stored::{CachedResource, MANIFESTS, Shared};
 use crate::services::catalogue::Card;
 
 /// How often to check that the watched site still answers, and how long to wait after a watch has
@@ -53,7 +53,12 @@ impl Mirror {
         });
         match item {
             Watched::Resource(resource) => put(&mut self.arriving.lock(), *resource),
-            Watched::Live => *self.resources.write() = std::mem::take(&mut self.arriving.lock()),
+            Watched::Live => {
+                // A map that is built at once has full nodes, and needs half the memory.
+                let all = std::mem::take(&mut *self.arriving.lock()).into_iter();
+                let all = all.map(|(kind, all)| (kind, all.into_iter().collect()));
+                *self.resources.write() = all.collect();
+            }
             Watched::Change(event) if event.change == Change::Deleted => {
                 let mut resources = self.resources.write();
                 resources
@@ -145,9 +150,7 @@ impl Mirror {
 
     /// Returns the cards of all catalogue entries.
     pub fn cards(&self) -> Vec<Arc<Card>> {
-        let resources = self.resources.read();
-        let all = resources.get(&Kind::CatalogueEntry).into_iter().flat_map(BTreeMap::values);
-        all.filter_map(CachedResource::card).collect()
+        self.each(Kind::CatalogueEntry, CachedResource::card)
     }
 
     pub fn card(&self, entry: &str) -> Option<Arc<Card>> {
@@ -157,13 +160,7 @@ impl Mirror {
     /// Returns all resources of a kind that can be parsed as `T`, the type of the kind. Those of a
     /// newer release may be left out. The sealed parts of orders are empty here, and in all other lists.
     pub fn typed<T: Typed>(&self, kind: Kind) -> Vec<Arc<T>> {
-        let resources = self.resources.read();
-        resources
-            .get(&kind)
-            .into_iter()
-            .flat_map(BTreeMap::values)
-            .filter_map(|one| one.listed().ok())
-            .collect()
+        self.each(kind, |one| one.listed().ok())
     }
 
     /// Like [`Self::typed`], for the resources whose name begins with `prefix`.
@@ -229,15 +226,15 @@ impl Mirror {
         value
     }
 
-    /// Returns all resources of a kind. That is slow for orders, statements and catalogue entries.
+    /// Returns all resources of a kind. That is slow for workloads, orders, statements and catalogue
+    /// entries.
     pub fn every(&self, kind: Kind) -> Vec<Arc<Resource>> {
+        self.each(kind, CachedResource::resource)
+    }
+
+    fn each<T>(&self, kind: Kind, read: impl Fn(&CachedResource) -> Option<T>) -> Vec<T> {
         let resources = self.resources.read();
-        resources
-            .get(&kind)
-            .into_iter()
-            .flat_map(BTreeMap::values)
-            .filter_map(CachedResource::resource)
-            .collect()
+        resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(read).collect()
     }
 
     /// Returns all resources of a kind that belong to a workload.
@@ -261,6 +258,13 @@ fn put(resources: &mut Resources, resource: Resource) {
 impl Lists for Mirror {
     async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
         Ok(self.every(kind))
+    }
+
+    async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {
+        Ok(match fields.contains(&MANIFESTS) {
+            true => self.every(kind),
+            false => self.each(kind, CachedResource::without_manifests),
+        })
     }
 
     async fn all_typed<T: Typed>(&self, kind: Kind) -> Result<Vec<Arc<T>>, Failure> {
@@ -322,6 +326,21 @@ mod tests {
         let mirror = mirror();
         assert_eq!(*mirror.one(Kind::CatalogueEntry, "a").unwrap(), entry("Alt"));
         assert_eq!(mirror.mentioning(Kind::CatalogueEntry, "alt"), ["a"]);
+    }
+
+    #[tokio::test]
+    async fn workload_reads_back_with_its_manifests() {
+        let spec = json!({"rpo": 5, "manifests": [{"kind": "Service", "port": 1e300}]});
+        let workload = Resource { kind: Kind::Workload, spec, ..entry("") };
+        let mirror = Mirror::default();
+        mirror.see(Watched::Resource(Box::new(workload.clone())));
+        mirror.see(Watched::Live);
+
+        assert_eq!(*mirror.one(Kind::Workload, "a").unwrap(), workload);
+        assert_eq!(mirror.mentioning(Kind::Workload, "service"), ["a"]);
+        assert_eq!(*mirror.parts(Kind::Workload, &[MANIFESTS]).await.unwrap()[0], workload);
+        let parts = mirror.parts(Kind::Workload, &["rpo"]).await.unwrap();
+        assert_eq!(parts[0].spec, json!({"rpo": 5}));
     }
 
     #[test]

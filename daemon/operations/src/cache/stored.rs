@@ -1,10 +1,11 @@
-//! One resource in a mirror. Kinds with many thousands of resources are packed, because a tree of
-//! JSON takes ten times the memory.
+//! One resource in a mirror. Kinds with many thousands of resources, and the manifests of workloads,
+//! are packed, because a tree of JSON takes ten times the memory.
 
 use std::any::Any;
 use std::sync::{Arc, OnceLock};
 
 use serde::Serialize;
+use serde::de::DeserializeOwned;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_machine::{Held, Object};
@@ -15,6 +16,9 @@ use verbund_texts::millis_of;
 
 use crate::cache::lists::Typed;
 use crate::services::catalogue::Card;
+
+/// The field of a workload's spec that is packed.
+pub(super) const MANIFESTS: &str = "manifests";
 
 pub(super) type Shared = Arc<dyn Any + Send + Sync>;
 
@@ -27,18 +31,41 @@ pub(super) struct CachedResource {
 
 enum Stored {
     Tree(Arc<Resource>),
-    /// In the binary form of the state.
-    Entry(Versioned<Box<[u8]>>, Arc<Card>),
-    Order(Versioned<Box<[u8]>>),
+    /// The tree without the manifests, and those as JSON text.
+    Workload(Arc<Resource>, Box<str>),
+    Entry(Versioned<Packed>, Arc<Card>),
+    Order(Versioned<Packed>),
     Statement(Versioned<Arc<MonthlyStatement>>),
+}
+
+/// A value in the binary form of the state, compressed.
+struct Packed(Box<[u8]>);
+
+impl Packed {
+    const LEVEL: u8 = 3;
+
+    fn of(value: &impl Serialize) -> Option<Self> {
+        let bytes = postcard::to_stdvec(value).ok()?;
+        Some(Self(miniz_oxide::deflate::compress_to_vec(&bytes, Self::LEVEL).as_slice().into()))
+    }
+
+    fn read<T: DeserializeOwned>(&self) -> Option<T> {
+        postcard::from_bytes(&miniz_oxide::inflate::decompress_to_vec(&self.0).ok()?).ok()
+    }
 }
 
 impl CachedResource {
     pub(super) fn new(resource: Resource) -> Self {
-        Self::packed(&resource).unwrap_or_else(|| Self {
-            stored: Stored::Tree(Arc::new(resource)),
-            listed: OnceLock::new(),
-        })
+        Self::packed(&resource).unwrap_or_else(|| Self::tree(resource))
+    }
+
+    fn tree(mut resource: Resource) -> Self {
+        let spec = resource.spec.as_object_mut().filter(|_| resource.kind == Kind::Workload);
+        let stored = match spec.and_then(|spec| spec.remove(MANIFESTS)) {
+            Some(all) => Stored::Workload(Arc::new(resource), all.to_string().as_str().into()),
+            None => Stored::Tree(Arc::new(resource)),
+        };
+        Self { stored, listed: OnceLock::new() }
     }
 
     fn packed(resource: &Resource) -> Option<Self> {
@@ -46,13 +73,16 @@ impl CachedResource {
             Kind::CatalogueEntry => {
                 let entry: CatalogueEntry = from_resource(resource).ok()?;
                 (
-                    Stored::Entry(versioned(resource, bytes(&entry)?)?, Arc::new((&entry).into())),
+                    Stored::Entry(
+                        versioned(resource, Packed::of(&entry)?)?,
+                        Arc::new((&entry).into()),
+                    ),
                     None,
                 )
             }
             Kind::Order => {
                 let order: Order = from_resource(resource).ok()?;
-                let stored = Stored::Order(versioned(resource, bytes(&order)?)?);
+                let stored = Stored::Order(versioned(resource, Packed::of(&order)?)?);
                 (stored, Some(Arc::new(without_sealed_parts(order))))
             }
             Kind::Statement => {
@@ -69,19 +99,30 @@ impl CachedResource {
     pub(super) fn resource(&self) -> Option<Arc<Resource>> {
         let object = match &self.stored {
             Stored::Tree(resource) => return Some(Arc::clone(resource)),
-            Stored::Entry(all, _) => {
-                Object::CatalogueEntry(held(all, postcard::from_bytes(&all.value).ok()?))
+            Stored::Workload(rest, manifests) => {
+                let mut whole = Resource::clone(rest);
+                whole.spec[MANIFESTS] = serde_json::from_str(manifests).ok()?;
+                return Some(Arc::new(whole));
             }
-            Stored::Order(all) => Object::Order(held(all, postcard::from_bytes(&all.value).ok()?)),
+            Stored::Entry(all, _) => Object::CatalogueEntry(held(all, all.value.read()?)),
+            Stored::Order(all) => Object::Order(held(all, all.value.read()?)),
             Stored::Statement(all) => Object::Statement(held(all, (*all.value).clone())),
         };
         Some(Arc::new(object.render()))
     }
 
+    /// Like [`Self::resource`], but quick for a workload.
+    pub(super) fn without_manifests(&self) -> Option<Arc<Resource>> {
+        match &self.stored {
+            Stored::Workload(rest, _) => Some(Arc::clone(rest)),
+            _ => self.resource(),
+        }
+    }
+
     /// Returns the version, and the time of the last change.
     pub(super) fn version(&self) -> (u64, Millis) {
         match &self.stored {
-            Stored::Tree(one) => (
+            Stored::Tree(one) | Stored::Workload(one, _) => (
                 one.metadata.resource_version,
                 millis_of(&one.metadata.changed).unwrap_or_default(),
             ),
@@ -97,7 +138,7 @@ impl CachedResource {
     /// Returns the whole resource as `T`. A packed one is not kept in that form.
     pub(super) fn parsed<T: Typed>(&self) -> Result<Arc<T>, Failure> {
         match self.stored {
-            Stored::Tree(_) | Stored::Statement(_) => self.listed(),
+            Stored::Tree(_) | Stored::Workload(..) | Stored::Statement(_) => self.listed(),
             Stored::Entry(..) | Stored::Order(_) => self.read(),
         }
     }
@@ -119,24 +160,20 @@ impl CachedResource {
     pub(super) fn mentions(&self, wanted: &str) -> bool {
         let says = |text: &str| text.to_lowercase().contains(wanted);
         let json = |text: serde_json::Result<String>| text.is_ok_and(|text| says(&text));
+        let tree = |one: &Resource| {
+            says(&one.metadata.name) || says(&one.spec.to_string()) || says(&one.status.to_string())
+        };
 
         match &self.stored {
-            Stored::Tree(one) => {
-                says(&one.metadata.name)
-                    || says(&one.spec.to_string())
-                    || says(&one.status.to_string())
-            }
-            Stored::Entry(all, _) => says(&String::from_utf8_lossy(&all.value)),
+            Stored::Tree(one) => tree(one),
+            Stored::Workload(rest, manifests) => tree(rest) || says(manifests),
+            Stored::Entry(_, card) => card.words.contains(wanted),
             Stored::Order(_) => {
                 self.listed::<Order>().is_ok_and(|one| json(serde_json::to_string(&*one)))
             }
             Stored::Statement(all) => json(serde_json::to_string(&*all.value)),
         }
     }
-}
-
-fn bytes(value: &impl Serialize) -> Option<Box<[u8]>> {
-    postcard::to_stdvec(value).ok().map(|bytes| bytes.as_slice().into())
 }
 
 fn versioned<T>(Resource { metadata, .. }: &Resource, value: T) -> Option<Versioned<T>> {

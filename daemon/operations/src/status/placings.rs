@@ -50,7 +50,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     let workloads = if former.organisations.is_empty() {
         Vec::new()
     } else {
-        lists.all(Kind::Workload).await?
+        lists.parts(Kind::Workload, &["organisation"]).await?
     };
     let orphans = open.leave_out(&former, &workloads);
 

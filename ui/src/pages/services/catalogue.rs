@@ -87,7 +87,10 @@ pub fn find(shop: &Shop<'_>, wanted: &str) -> Vec<Arc<Card>> {
             terms::name_or_word("category", category).to_lowercase().contains(word)
         };
         let categories: Vec<&String> = shelf.values[0].iter().filter(is_named).collect();
-        all.retain(|entry| entry.words.contains(word) || categories.contains(&&entry.category));
+        let finder = memchr::memmem::Finder::new(word);
+        all.retain(|entry| {
+            finder.find(entry.words.as_bytes()).is_some() || categories.contains(&&entry.category)
+        });
     }
     all
 }

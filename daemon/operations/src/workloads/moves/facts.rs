@@ -71,8 +71,12 @@ impl Facts {
         }
 
         let (name, to) = (&request.workload, request.to.as_ref());
-        let plan = client.plan_move(name, request.how, to).await?.value;
-        self.after = client.end_of_move(name, request.how, to).await;
+        let (plan, after) = tokio::join!(
+            client.plan_move(name, request.how, to),
+            client.end_of_move(name, request.how, to)
+        );
+        let plan = plan?.value;
+        self.after = after;
         self.volumes = MissingVolumes::read(client, &self.before, &plan.plan.placement).await;
         self.plan = Some(plan);
 
