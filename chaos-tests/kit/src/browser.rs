@@ -264,7 +264,7 @@ impl Browser {
     }
 
     /// Deletes the cookies of the open page.
-    pub async fn forget_cookies(&self) -> Result<()> {
+    pub async fn delete_cookies(&self) -> Result<()> {
         self.command("DELETE", "/cookie", &json!({})).await.map(drop)
     }
 

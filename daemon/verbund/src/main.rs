@@ -56,7 +56,7 @@ fn main() -> ExitCode {
         failure.report();
         return failure.exit().into();
     }
-    // It takes 3 MiB, and some commands run for months.
+    // The definition of all commands takes 3 MiB, and some of them run for months.
     drop(command);
 
     let cli = match Cli::from_arg_matches(&matches) {

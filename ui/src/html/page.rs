@@ -103,7 +103,7 @@ pub struct Card {
     pub price: Option<(String, String)>,
     pub facts: Vec<(String, String)>,
     pub action: Option<Cell>,
-    /// Says where the title's link leads, because the card does not look like a link.
+    /// A label for the title's link that looks like a button, so that the card looks clickable.
     pub cue: Option<String>,
 }
 

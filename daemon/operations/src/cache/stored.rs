@@ -49,8 +49,12 @@ impl Packed {
         Some(Self(miniz_oxide::deflate::compress_to_vec(&bytes, Self::LEVEL).as_slice().into()))
     }
 
+    fn bytes(&self) -> Option<Vec<u8>> {
+        miniz_oxide::inflate::decompress_to_vec(&self.0).ok()
+    }
+
     fn read<T: DeserializeOwned>(&self) -> Option<T> {
-        postcard::from_bytes(&miniz_oxide::inflate::decompress_to_vec(&self.0).ok()?).ok()
+        postcard::from_bytes(&self.bytes()?).ok()
     }
 }
 
@@ -167,7 +171,9 @@ impl CachedResource {
         match &self.stored {
             Stored::Tree(one) => tree(one),
             Stored::Workload(rest, manifests) => tree(rest) || says(manifests),
-            Stored::Entry(_, card) => card.words.contains(wanted),
+            Stored::Entry(all, _) => {
+                all.value.bytes().is_some_and(|bytes| says(&String::from_utf8_lossy(&bytes)))
+            }
             Stored::Order(_) => {
                 self.listed::<Order>().is_ok_and(|one| json(serde_json::to_string(&*one)))
             }

@@ -105,7 +105,7 @@ impl Clerk {
     async fn sign_out_and_in(&mut self) -> Result<()> {
         // The control: without the portal's cookie, Keycloak does not ask.
         self.sign_out().await?;
-        self.browser.forget_cookies().await?;
+        self.browser.delete_cookies().await?;
         self.browser.run("history.back()").await?;
         self.sees("Der Dienst ist bereitgestellt").await?;
 
