@@ -94,6 +94,6 @@ page-no-copy = keine Kopie
 page-failback-to = Nach { $cluster } zurückverlegen
 page-delete-workload = Fachverfahren löschen
 page-delete-workload-means = { $workload } überall stoppen und mit seinen Geheimnissen löschen. Das lässt sich nicht rückgängig machen.
-page-review-due = Diesen Notfall-Change prüfen
+page-review-due = Notfall-Change prüfen
 workload-goal-no-rto = keine RTO angegeben
 workload-goal-stop = Stoppfrist { $stop } ms

@@ -94,6 +94,6 @@ page-no-copy = no copy
 page-failback-to = Move back to { $cluster }
 page-delete-workload = Delete the workload
 page-delete-workload-means = Stop { $workload } everywhere, and delete it with its secrets. This cannot be undone.
-page-review-due = Review this emergency change
+page-review-due = Review the emergency change
 workload-goal-no-rto = no RTO stated
 workload-goal-stop = stop budget { $stop } ms

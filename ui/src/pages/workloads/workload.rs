@@ -90,11 +90,11 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     };
     let due =
         ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine);
-    lead.extend(
-        due.iter().map(|change| {
-            Block::alert(Tone::Info, heading(&reviews::cause(ui, &change.description)))
-        }),
-    );
+    lead.extend(due.iter().map(|change| Block::Alert {
+        tone: Tone::Info,
+        title: t!("status-unreviewed-plain", count = 1),
+        lines: vec![heading(&reviews::cause(ui, &change.description)).into()],
+    }));
 
     let review = due.map(|_| Cell::link(t!("page-review-due"), "/todo#reviews"));
     let head = head(ui, &workload, placement.as_ref(), moves.into_iter().next(), review).await?;
