@@ -56,7 +56,21 @@ async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
         .go(&format!("/statements/{}", statement.as_str().unwrap_or_default()))?
         .says(&["B-2", LEITWEG])?;
 
-    customer.go(DB)?.says(&["The service runs until", "The data is deleted on"]).map(drop)
+    customer.go(DB)?.says(&["The service runs until", "The data is deleted on"])?;
+    change_made_meanwhile(customer, provider)
+}
+
+/// The provider makes a waiting change while the review of the next one is open.
+fn change_made_meanwhile(customer: &mut Visitor, provider: &mut Visitor) -> Result<()> {
+    customer.order(&format!("{DB}/change?plan=m"), &[("reference", "B-5")])?;
+    let form = customer.go(&format!("{DB}/change?plan=s"))?;
+    let review = customer.submit(&form, REVIEW, &[])?;
+
+    let page = provider.until(DB, &["B-5", "waits for approval"])?;
+    provider.submit(&page, "/approve", &[])?;
+    customer.until(DB, &["The service is provided"])?;
+
+    customer.submit(&review, "/orders", &[])?.says(&["Present plan: was s", "is now m"]).map(drop)
 }
 
 /// Only its provider sees a draft in the catalogue.
@@ -164,9 +178,10 @@ fn change_taken_back(customer: &mut Visitor) -> Result<()> {
 
     // The review of a further change compares with the present plan, not with the waiting one.
     let form = customer.go(&format!("{DB}/change"))?;
-    form.says(&["This one replaces it"])?;
+    form.says(&["other details replace it"])?;
     let review = customer.submit(&form, REVIEW, &[("reference", "B-4")])?;
-    review.says(&["800.00 € 140.00 €", "B-2 B-4", "This one replaces it"])?;
+    review.says(&["800.00 € 140.00 €", "B-2 B-4", "other details replace it"])?;
+    customer.submit(&form, REVIEW, &[("consent", "s1")])?.says(&["last change still waits"])?;
 
     customer.submit(&page, "/undo", &[])?.says(&["You have taken the change back"])?;
 
@@ -287,7 +302,7 @@ async fn provider_offers_a_running_workload_with_a_form() -> Result<()> {
         [Ui::start(&federation.cli, CUSTOMER).await?, Ui::start(&federation.cli, PROVIDER).await?];
     let [customer, provider] = &mut [Visitor::of(&pages[0])?, Visitor::of(&pages[1])?];
 
-    market.run(COORDINATOR, "update org o1 --display-name Landesrechenzentrum")?;
+    market.run(PROVIDER, "update org o1 --display-name Landesrechenzentrum")?;
     provider.until("/workloads?q=landesrechen", &["postgresql-muster", "Sort"])?;
     provider.go("/workloads/postgresql-muster")?.says(&["Offer as a service", "no RTO stated"])?;
     let form = provider.go("/offer?workload=postgresql-muster")?;

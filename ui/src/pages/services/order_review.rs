@@ -285,9 +285,10 @@ fn consequences(shop: &Shop<'_>, checked: &Checked) -> Vec<String> {
         .iter()
         .any(|price| !matches!(Unit::named(&price.unit), Some(Unit::Once | Unit::Month)));
     let others = [
-        order
-            .is_some_and(|order| order.wanted.is_some() && !checked.changes_only_consent)
-            .then(|| t!("page-replaces-change")),
+        order.and_then(|order| order.wanted.as_ref()).map(|_| match checked.changes_only_consent {
+            true => t!("page-change-still-waits"),
+            false => t!("page-replaces-change"),
+        }),
         order.is_some_and(|order| order.consent != spec.consent).then(|| t!("page-next-consent")),
         (order.is_some() && plan.price(Unit::Once).is_some()).then(|| t!("page-next-no-set-up")),
         is_used.then(|| t!("page-next-usage")),
