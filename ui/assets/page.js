@@ -255,6 +255,17 @@
   if (document.body.dataset.portal !== undefined) {
     document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });
     every(15000);
+
+    // Browsers keep whole pages for their Back button, despite no-store. None may return after a sign-out.
+    const signedOut = localStorage.getItem("signed-out");
+    document.addEventListener("submit", (event) => {
+      if (event.target.matches(".sign-out")) localStorage.setItem("signed-out", Date.now());
+    });
+    addEventListener("pageshow", () => {
+      if (localStorage.getItem("signed-out") === signedOut) return;
+      document.body.replaceChildren();
+      location.reload();
+    });
     return;
   }
 

@@ -109,6 +109,7 @@ impl Clerk {
         self.browser.run("history.back()").await?;
         self.sees("Der Dienst ist bereitgestellt").await?;
 
+        // This time, Chromium has kept the order's page for its Back button.
         self.sign_out().await?;
         self.browser.run("history.back()").await?;
         self.browser.until("#kc-form-login", "Passwort").await?;
