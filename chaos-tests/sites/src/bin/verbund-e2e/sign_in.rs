@@ -70,11 +70,7 @@ impl Clerk {
         self.click("Verbindlich bestellen").await?;
         self.sees("Der Dienst ist bereitgestellt").await?;
         self.click("Zugangsdaten").await?;
-        self.sees("db.dataport.example").await?;
-
-        println!("from the sign-in to the access data: {} clicks", self.clicks);
-        ensure!(self.clicks <= MOST_CLICKS, "the goal is {MOST_CLICKS} clicks");
-        Ok(())
+        self.sees("db.dataport.example").await
     }
 
     async fn sign_out(&mut self) -> Result<()> {
@@ -163,6 +159,9 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
 
     clerk.sign_in(&portal, "einkauf").await?;
     clerk.order().await?;
+    println!("from the sign-in to the access data: {} clicks", clerk.clicks);
+    ensure!(clerk.clicks <= MOST_CLICKS, "the goal is {MOST_CLICKS} clicks");
+
     clerk.sign_out_and_in().await?;
     clerk.change_report_and_end().await?;
     clerk.print().await?;
@@ -172,6 +171,9 @@ pub async fn run(Options { programs, keep }: &Options) -> Result<()> {
     let orders = Message::exchange(portal.ports[0], "GET /v1/orders/kiel-postgresql", &bearer, "")?;
     ensure!(orders.status() == 200 && orders.body.contains("B-2027-1"), "{orders:?}");
 
+    // The first order has ended, and has no access data any more.
+    clerk.click("Start").await?;
+    clerk.order().await?;
     ensure!(clerk.has_access_data().await?, "the order's page lacks its access data");
     keycloak.disable(&sub.value)?;
     clerk.browser.until("body", "Sie sind nicht mehr angemeldet").await?;
