@@ -178,9 +178,9 @@ fn change_taken_back(customer: &mut Visitor) -> Result<()> {
 
     // The review of a further change compares with the present plan, not with the waiting one.
     let form = customer.go(&format!("{DB}/change"))?;
-    form.says(&["other details replace it"])?;
+    form.says(&["you replace it"])?;
     let review = customer.submit(&form, REVIEW, &[("reference", "B-4")])?;
-    review.says(&["800.00 € 140.00 €", "B-2 B-4", "other details replace it"])?;
+    review.says(&["800.00 € 140.00 €", "B-2 B-4", "you replace it"])?;
     customer.submit(&form, REVIEW, &[("consent", "s1")])?.says(&["last change still waits"])?;
 
     customer.submit(&page, "/undo", &[])?.says(&["You have taken the change back"])?;

@@ -105,7 +105,7 @@ impl Subject<'_> {
         let own = self.before.map(|before| spec_rows(shop, before)).unwrap_or_default();
         all.extend(own.into_iter().map(|(name, value)| (t!("page-of-order", name = name), value)));
 
-        // The provider may finish a waiting change, and with it the price and the terms change.
+        // If the provider finishes a waiting change, the order has other prices and terms.
         all.extend(self.order.map(|order| {
             let (plan, version) = (order.plan.as_str(), order.version.to_string());
             (t!("page-present-plan"), t!("order-plan-value", plan = plan, version = version))
