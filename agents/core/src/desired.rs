@@ -12,6 +12,8 @@ use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
 };
 
+use crate::rollout::Release;
+
 /// The task of the agent for a copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
@@ -61,6 +63,9 @@ pub struct DesiredCopy {
     /// Its files and Secrets, if the workload has `data.volumes` or `data.secrets`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data: Option<DesiredData>,
+    /// `None` from a daemon of an earlier release, and for an agent of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub release: Option<Release>,
 }
 
 /// The files and Secrets that follow a workload.
@@ -183,6 +188,12 @@ impl DesiredCopy {
         let database =
             copy.database.map(|database| DesiredDatabase { measuring: None, ..database });
         Some(Self { database, ..copy })
+    }
+
+    /// Returns the copy for an agent of a release without roll-outs, if it needs another one.
+    #[must_use]
+    pub fn without_release(&self) -> Option<Self> {
+        self.release.map(|_| Self { release: None, ..self.clone() })
     }
 
     /// Returns the fence level of an exclusive copy.

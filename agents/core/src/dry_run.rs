@@ -88,9 +88,14 @@ impl ServerDryRun {
             secrets: there.map(|copy| copy.secrets.clone()).unwrap_or_default(),
             sealed_manifests: there.map(|copy| copy.sealed_manifests.clone()).unwrap_or_default(),
             amounts: spec.requirements.amounts.clone(),
+            release: None,
         }
     }
 }
+
+/// The end of the reason while the namespace of an earlier dry run still exists. Clients then ask
+/// again.
+pub const BEING_REMOVED: &str = "is still being removed";
 
 /// An object, and the result of trying it if that is known without asking the API server.
 pub type ToTry = (Arc<Object>, Option<TryOutcome>);

@@ -67,6 +67,7 @@ pub mod dry_run;
 pub mod driver;
 
 pub mod question;
+pub mod rollout;
 
 #[cfg(test)]
 mod samples;
@@ -89,4 +90,5 @@ pub use observed::{NamespaceState, Observed, ObservedCopy, ObservedObject, Obser
 pub use question::{AgentAnswer, Clearing, Question};
 pub use reconcile::{Given, Right, keys, reconcile};
 pub use render::Context;
+pub use rollout::{Release, Rollout};
 pub use settings::{PullPolicy, Settings};

@@ -120,11 +120,16 @@ pub(crate) fn is_storage(kind: &ApiKind) -> bool {
     )
 }
 
-/// Returns true if an object must stay when it leaves the manifests. Verbund and Helm have an
-/// annotation for that.
+/// Returns true if an object must stay when it leaves the manifests. Verbund, Helm, Argo CD and
+/// Flux each have an annotation for that.
 pub(crate) fn is_protected(body: &Value) -> bool {
     let annotations = &body["metadata"]["annotations"];
-    annotations[names::PRUNE] == "false" || annotations["helm.sh/resource-policy"] == "keep"
+    let of_argo = annotations["argocd.argoproj.io/sync-options"].as_str().unwrap_or_default();
+
+    annotations[names::PRUNE] == "false"
+        || annotations["helm.sh/resource-policy"] == "keep"
+        || annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled"
+        || of_argo.split(',').any(|option| matches!(option.trim(), "Prune=false" | "Prune=confirm"))
 }
 
 /// Returns true if an object that cannot be changed in place may be deleted and recreated. That is

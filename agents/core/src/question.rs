@@ -10,6 +10,7 @@ use verbund_model::{ClusterName, WorkloadName};
 use crate::data::WorkloadData;
 use crate::driver::{ClusterEvent, LogLine, LogQuery};
 use crate::dry_run::{ServerDryRun, TriedObject};
+use crate::rollout::Rollout;
 
 /// A question to a cluster's agent about a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -26,6 +27,8 @@ pub enum Question {
     Clear(Clearing),
     /// Asks how the cluster's API server would answer if a workload were applied.
     DryRun(Box<ServerDryRun>),
+    /// Asks which version the active copy runs, and whether that is ready.
+    Rollout(WorkloadName),
 }
 
 /// An order to delete what a former copy left in a cluster. The caller signs all fields. So no site
@@ -56,6 +59,8 @@ pub enum AgentAnswer {
     Data(Vec<WorkloadData>),
     /// Result of the dry run for each object.
     DryRun(Vec<TriedObject>),
+    /// The progress of the active copy. Empty until the agent has checked it, otherwise one item.
+    Rollout(Vec<Rollout>),
 }
 
 impl Question {
@@ -64,7 +69,7 @@ impl Question {
     pub const fn workload(&self) -> &WorkloadName {
         match self {
             Self::Logs(query) => &query.workload,
-            Self::Events(workload) | Self::Data(workload) => workload,
+            Self::Events(workload) | Self::Data(workload) | Self::Rollout(workload) => workload,
             Self::Clear(clearing) => &clearing.workload,
             Self::DryRun(dry_run) => &dry_run.workload.name,
         }
@@ -79,6 +84,7 @@ impl Question {
             Self::Data(_) => "data",
             Self::Clear(_) => "clear",
             Self::DryRun(_) => "dryRun",
+            Self::Rollout(_) => "rollout",
         }
     }
 
@@ -106,6 +112,7 @@ impl AgentAnswer {
                 Self::Logs(lines) => halve_oldest(lines),
                 Self::Events(events) => halve(events),
                 Self::DryRun(objects) => halve(objects),
+                Self::Rollout(rollout) => rollout.clear(),
                 Self::Data(data) if data.iter().all(|data| data.objects.is_empty()) => data.clear(),
                 Self::Data(data) => data.iter_mut().for_each(|data| halve(&mut data.objects)),
             }

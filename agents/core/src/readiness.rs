@@ -171,16 +171,19 @@ fn job(live: &Value) -> Readiness {
         return Readiness::Failed(told(failed));
     }
     let status = &live["status"];
-    let suspended = live["spec"]["suspend"] == true;
-    let complete =
-        condition(live, "Complete").is_some_and(|condition| condition["status"] == "True");
-    if complete || suspended || number(status, "ready") > 0 || number(status, "succeeded") > 0 {
+    if is_over(live) || number(status, "ready") > 0 || number(status, "succeeded") > 0 {
         return Readiness::Ready;
     }
     match number(status, "failed") {
         0 => Readiness::Waiting("its pod is not running yet".to_owned()),
         failed => Readiness::Waiting(format!("its pod failed {failed} times and is being retried")),
     }
+}
+
+/// Returns true if a Job is complete or suspended.
+pub(crate) fn is_over(job: &Value) -> bool {
+    job["spec"]["suspend"] == true
+        || condition(job, "Complete").is_some_and(|condition| condition["status"] == "True")
 }
 
 fn pod(live: &Value) -> Readiness {

@@ -5,6 +5,7 @@ mod activate;
 mod data;
 mod database;
 mod fence;
+mod hold;
 mod own_objects;
 
 use std::collections::BTreeSet;
@@ -19,10 +20,11 @@ use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy, ObservedPod};
 use crate::readiness::with_trouble;
 use crate::render::{Context, render};
-use crate::{base, files, pods, postgres, secret};
+use crate::{base, files, names, pods, postgres, secret};
 
 pub(crate) use activate::conflict;
 pub use fence::{SETTLE, has_stopped, is_quiet};
+pub(crate) use hold::{is_held, is_paused};
 pub(crate) use own_objects::OwnObjects;
 
 /// How long a copy that has stopped waits until the log has its last Secrets, in milliseconds. The log
@@ -104,6 +106,13 @@ pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
     desired.into_iter().map(|desired| desired.object.key.clone()).chain(data::keys(copy)).collect()
 }
 
+/// Returns true if the cluster's operator has given a namespace the workload's label, and no agent
+/// has written to it yet.
+fn is_handed_over(namespace: &serde_json::Value) -> bool {
+    let metadata = &namespace["metadata"];
+    metadata["labels"][names::FENCE].is_null() && metadata["annotations"][names::APPLIED].is_null()
+}
+
 /// Collects the actions for one workload.
 struct Work<'a> {
     workload: &'a WorkloadName,
@@ -124,7 +133,7 @@ impl Work<'_> {
     fn unknown(&mut self, observed: &ObservedCopy, given: Given) {
         let NamespaceState::Ours(namespace) = &observed.namespace else { return };
         let facts = Facts::read(&namespace.live);
-        if facts.is_exclusive() && given.right == Right::None {
+        if facts.is_exclusive() && given.right == Right::None && !is_handed_over(&namespace.live) {
             self.fence_without_lease(&facts, None, observed);
         }
     }
@@ -137,15 +146,13 @@ impl Work<'_> {
         context: &Context<'_>,
     ) {
         let facts = match &observed.namespace {
-            NamespaceState::Foreign => {
-                let reason = format!(
-                    "the namespace {} exists and does not belong to Verbund; remove it, or rename the workload",
-                    copy.workload
-                );
-                if !matches!(copy.role, DesiredRole::Gone { .. }) {
-                    self.report(copy.epoch, CopyPhase::Failed { reason });
+            NamespaceState::Foreign => return self.foreign(copy),
+            // What runs there is not a copy yet. So nothing is stopped or deleted.
+            NamespaceState::Ours(namespace) if is_handed_over(&namespace.live) => {
+                if copy.role != DesiredRole::Active {
+                    return self.foreign(copy);
                 }
-                return;
+                None
             }
             NamespaceState::Ours(namespace) => Some(Facts::read(&namespace.live)),
             NamespaceState::Absent | NamespaceState::Terminating { .. } => None,
@@ -169,6 +176,24 @@ impl Work<'_> {
             DesiredRole::Stopping => self.stopping(copy, facts.as_ref(), observed, given, context),
             DesiredRole::Gone { deleted } => {
                 self.gone(copy.epoch, deleted, facts.as_ref(), observed)
+            }
+        }
+    }
+
+    /// Handles a copy whose namespace belongs to somebody else.
+    fn foreign(&mut self, copy: &DesiredCopy) {
+        match copy.role {
+            DesiredRole::Gone { .. } => {}
+            DesiredRole::Stopping if !copy.is_exclusive() => {
+                self.push(Act::SignReceipt { epoch: copy.epoch }, Why::Stopping);
+            }
+            _ => {
+                let reason = format!(
+                    "the namespace {} exists and does not belong to Verbund; remove it, rename the workload, or let \
+                     the cluster's operator hand it over to an active copy",
+                    copy.workload
+                );
+                self.report(copy.epoch, CopyPhase::Failed { reason });
             }
         }
     }

@@ -50,6 +50,7 @@ pub(crate) fn copy(mode: Mode, role: DesiredRole, epoch: u64, bodies: &[Value]) 
         manifests: bodies.iter().map(|body| Document::from_value(body).unwrap()).collect(),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts { cpu_millis: 500, pods: 2, ..Amounts::default() },

@@ -6,9 +6,19 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use verbund_agent_core::{ObjectKey, Since, names};
 use verbund_model::WorkloadName;
+
+/// The tools from which objects are taken over.
+const FORMER_MANAGERS: [&str; 6] = [
+    "helm",
+    "argocd-controller",
+    "kustomize-controller",
+    "helm-controller",
+    "kubectl-client-side-apply",
+    "before-first-apply",
+];
 
 /// Group, kind, namespace and name. The version is not included, because all versions show the same
 /// object.
@@ -66,6 +76,16 @@ impl Applied {
     }
 }
 
+/// Returns a patch that ends the claims of deployment tools to an object's fields, if there are any.
+/// A field that one of them still shares with the agent would stay when it leaves the manifest.
+pub fn without_former_managers(live: &Value) -> Option<Value> {
+    let entries = live["metadata"]["managedFields"].as_array()?;
+    let is_former = |entry: &&Value| FORMER_MANAGERS.iter().any(|name| entry["manager"] == *name);
+
+    let kept: Vec<&Value> = entries.iter().filter(|entry| !is_former(entry)).collect();
+    (kept.len() < entries.len()).then(|| json!({ "metadata": { "managedFields": kept } }))
+}
+
 fn identity(key: &ObjectKey) -> Identity {
     let (group, kind, namespace, name) = key.identity();
     (group.to_owned(), kind.to_owned(), namespace.map(str::to_owned), name.to_owned())
@@ -108,8 +128,6 @@ fn readable(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     fn live(fields: &Value) -> Value {

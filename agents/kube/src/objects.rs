@@ -12,7 +12,7 @@ use verbund_model::WorkloadName;
 use verbund_model::resource::ApiKind;
 
 use crate::api::{As, Server, built};
-use crate::applied::Applied;
+use crate::applied::{self, Applied};
 use crate::error::KubeError;
 use crate::kinds::{Kind, KindTable, Kinds};
 use crate::operator::Operator;
@@ -92,6 +92,14 @@ impl Objects {
         };
         let params = PatchParams::apply(names::FIELD_MANAGER).force();
         let answer = self.patch(who, &path, object, live.as_ref(), &params).await?;
+        if let Some(patch) = applied::without_former_managers(&answer) {
+            let what = format!("taking over {}", object.key);
+            let request = kube::core::Request::new(&path);
+            let request =
+                request.patch(&object.key.name, &PatchParams::default(), &Patch::Merge(&patch));
+            self.server.call::<Value>(who, &what, built(&what, request)?).await?;
+        }
+
         self.applied.note(&object.key, &answer);
         if object.origin == Origin::Base && object.key.kind.kind == "ServiceAccount" {
             self.server.bind(workload).await?;

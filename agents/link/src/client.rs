@@ -32,7 +32,7 @@ use verbund_rules::Measurement;
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The questions that this agent answers, besides those that every agent answers.
-const KNOWN: [&str; 4] = ["data", "clear", "dryRun", MEASURE];
+const KNOWN: [&str; 5] = ["data", "clear", "dryRun", "rollout", MEASURE];
 
 /// Why a call to the daemon failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -113,6 +113,7 @@ impl Link {
             have: have.iter().map(WorkloadName::to_string).collect(),
             databases: true,
             measurements: true,
+            releases: true,
         };
         let stream = self.client.clone().watch(request).await?.into_inner();
         Ok(Watch {

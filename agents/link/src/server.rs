@@ -116,11 +116,12 @@ impl<D: AgentService> Agent for Agents<D> {
         request: Request<WatchRequest>,
     ) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let WatchRequest { have, databases, measurements } = request.into_inner();
-        let for_older_agent: Rewrite = match (databases, measurements) {
-            (false, _) => DesiredCopy::without_database,
-            (true, false) => DesiredCopy::without_measuring,
-            (true, true) => |_| None,
+        let WatchRequest { have, databases, measurements, releases } = request.into_inner();
+        let for_older_agent: &[Rewrite] = match (databases, measurements, releases) {
+            (false, ..) => &[DesiredCopy::without_release, DesiredCopy::without_database],
+            (true, false, _) => &[DesiredCopy::without_release, DesiredCopy::without_measuring],
+            (true, true, false) => &[DesiredCopy::without_release],
+            (true, true, true) => &[],
         };
 
         if have.len() > MAX_HAVE {
@@ -248,7 +249,7 @@ async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
-    for_older_agent: Rewrite,
+    for_older_agent: &[Rewrite],
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
@@ -257,8 +258,10 @@ async fn push<D: AgentService>(
 
     loop {
         for copy in desired.workloads.values_mut() {
-            if let Some(readable) = for_older_agent(copy) {
-                *copy = Arc::new(readable);
+            for rewrite in for_older_agent {
+                if let Some(readable) = rewrite(copy) {
+                    *copy = Arc::new(readable);
+                }
             }
         }
         for message in sent.difference(&desired).map_err(internal)? {

@@ -104,6 +104,7 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         manifests: Arc::new([]),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts::default(),
@@ -413,7 +414,7 @@ async fn daemon_gets_answers_from_the_agent() {
         {
             let answer = match question {
                 Question::Logs(_) => Ok(reply.clone()),
-                Question::Events(_) => Err("no events".to_owned()),
+                Question::Events(_) | Question::Rollout(_) => Err("no events".to_owned()),
                 Question::Data(_) | Question::Clear(_) => Ok(AgentAnswer::Data(Vec::new())),
                 Question::DryRun(_) => Ok(AgentAnswer::DryRun(Vec::new())),
             };

@@ -1,5 +1,5 @@
-//! Answers questions of the site's daemons: logs, events and data of a workload, dry runs, and
-//! measurements against rules.
+//! Answers questions of the site's daemons: logs, events and data of a workload, dry runs,
+//! roll-outs, and measurements against rules.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -74,6 +74,9 @@ async fn find<D: Driver>(
             let there = data(&**driver, &clearing.workload).await.map_err(failed)?;
             answering.clear(&clearing)?;
             Ok(AgentAnswer::Data(there))
+        }
+        Question::Rollout(workload) => {
+            Ok(AgentAnswer::Rollout(Vec::from_iter(answering.0.rollout(&workload))))
         }
         Question::DryRun(asked) => answering.dry_run(driver, *asked).await.map(AgentAnswer::DryRun),
     }

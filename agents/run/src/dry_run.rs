@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt as _;
-use verbund_agent_core::dry_run::{ToTry, closed_namespace, objects};
+use verbund_agent_core::dry_run::{BEING_REMOVED, ToTry, closed_namespace, objects};
 use verbund_agent_core::postgres::{Database, Seen};
 use verbund_agent_core::{
     Cluster, Context, Desired, Driver, MirrorAnswers, MirrorNeeds, NamespaceState, Object,
@@ -73,7 +73,7 @@ async fn tried<D: Driver>(
             return Err(format!("the namespace {name} exists and does not belong to Verbund"));
         }
         NamespaceState::Terminating { .. } => {
-            return Err(format!("the namespace {name} is still being removed"));
+            return Err(format!("the namespace {name} {BEING_REMOVED}"));
         }
         NamespaceState::Absent => {}
     }

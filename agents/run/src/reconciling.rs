@@ -13,8 +13,8 @@ use verbund_agent_core::postgres::{self, Database};
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
     Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images,
-    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, files, keys,
-    names, pods, reconcile,
+    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Rollout, Why,
+    files, keys, names, pods, reconcile,
 };
 use verbund_lease::{Gone, Tick};
 use verbund_model::WorkloadName;
@@ -194,17 +194,34 @@ impl<D: Driver> Reconciler<D> {
         drop(observing);
 
         match observed {
-            Ok(observed) => match observed.get(&name) {
-                Some(observed) => self.act_on(&name, &target, observed).await,
-                None => false,
-            },
+            Ok(observed) => {
+                let Some(observed) = observed.get(&name) else { return false };
+                let right = self.shared.right();
+                let rests = self.act_on(&name, &target, observed).await;
+                self.shared.set_rollout(&name, self.rollout(&target, observed, right));
+                rests
+            }
             Err(error) => {
+                self.shared.set_rollout(&name, None);
                 if let Some(unlogged) = self.unobserved.due("", std::time::Instant::now()) {
                     tracing::warn!(workload = %name, %error, unlogged, "cannot read the state of workloads; retrying");
                 }
                 false
             }
         }
+    }
+
+    /// Returns the progress of a copy that was just checked. `right` is that before the check.
+    fn rollout(
+        &self,
+        target: &ReconcileTarget,
+        observed: &ObservedCopy,
+        right: Right,
+    ) -> Option<Rollout> {
+        // Until the lease is settled, the phase of an exclusive copy may be that of an earlier version.
+        let is_settled = right != Right::Starting && right == self.shared.right();
+        let copy = target.copy.as_deref().filter(|copy| is_settled || !copy.is_exclusive())?;
+        Rollout::of(copy, observed, self.outbox.phase_of(&copy.workload, copy.epoch)?)
     }
 
     fn keys(&self, target: &ReconcileTarget) -> BTreeSet<ObjectKey> {

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
-use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
+use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Rollout, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
     AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardGrants, Holder, Incarnation,
@@ -77,6 +77,8 @@ struct Inner {
     /// Workloads whose namespace exists only for a dry run. The agent does not act on them until it
     /// ends.
     set_aside: BTreeSet<WorkloadName>,
+    /// The progress of each active copy at its last check.
+    rollouts: BTreeMap<WorkloadName, Rollout>,
     /// True if the lease was held at the last check. A change affects every exclusive workload.
     held: bool,
 }
@@ -165,6 +167,7 @@ impl Shared {
 
         // A workload that comes back later, even under the same name, has a higher epoch.
         inner.floors.retain(|name, _| update.desired.workloads.contains_key(name));
+        inner.rollouts.retain(|name, _| update.desired.workloads.contains_key(name));
         // Forget a request to clear up once the copy is back, so that its next move leaves its
         // objects in place.
         inner
@@ -366,6 +369,18 @@ impl Shared {
         }
     }
 
+    pub(crate) fn rollout(&self, workload: &WorkloadName) -> Option<Rollout> {
+        self.inner().rollouts.get(workload).cloned()
+    }
+
+    pub(crate) fn set_rollout(&self, workload: &WorkloadName, rollout: Option<Rollout>) {
+        let rollouts = &mut self.inner().rollouts;
+        match rollout {
+            Some(rollout) => rollouts.insert(workload.clone(), rollout),
+            None => rollouts.remove(workload),
+        };
+    }
+
     pub(crate) fn forget_release(&self, workload: &WorkloadName) {
         self.inner().released.remove(workload);
     }
@@ -478,6 +493,7 @@ impl Inner {
             databases: BTreeMap::new(),
             released: BTreeMap::new(),
             set_aside: BTreeSet::new(),
+            rollouts: BTreeMap::new(),
             held: false,
         }
     }

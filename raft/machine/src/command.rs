@@ -35,6 +35,7 @@ mod offer_form;
 mod order;
 mod organisation;
 mod planning;
+mod release;
 mod replication;
 mod review;
 mod rotation;
@@ -57,6 +58,8 @@ pub use catalogue::{offer_digest, offer_of};
 pub use incident::is_from_person;
 pub(crate) use order::BeforeChange;
 pub(crate) use planning::sound_plan;
+pub use release::check_lent_stage;
+pub(crate) use ticket::is_of_federation;
 pub(crate) use timings::check_timings;
 pub use workload_form::check_manifest;
 

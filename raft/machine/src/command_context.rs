@@ -185,8 +185,8 @@ impl CommandContext<'_> {
             }
             C::ApproveException { name } => self.approve_exception(name),
             C::EndException { name, reason } => self.end_exception(name, reason),
-            C::OpenChange { name, workload, description } => {
-                self.open_change(name, workload, description)
+            C::OpenChange { name, workload, description, covers } => {
+                self.open_change(name, workload, description, covers.unwrap_or_default())
             }
             C::CloseChange { name, review } => self.close_change(name, review),
             C::CloseIncident { name } => self.close_incident(name),

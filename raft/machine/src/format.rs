@@ -27,7 +27,7 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back; workloads have `hold`; changes cover releases; a new session ends the oldest |
 pub const FORMAT: u32 = 7;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
@@ -37,6 +37,9 @@ pub const DATA_COPIES: u32 = 7;
 pub const RULES: u32 = 7;
 /// From this format on, users can have the role `portal`, and write sign-ins.
 pub const SIGN_INS: u32 = 7;
+/// From this format on, workloads have `hold`, changes can cover releases, and a session beyond the
+/// limit ends the oldest one.
+pub const RELEASES: u32 = 7;
 /// From this format on, orders have a history with sealed messages, and steps can name the digest
 /// of an offer. A change of the sites alone needs no approval, a minimum term binds the plan, and a
 /// refused change is rolled back.
@@ -106,6 +109,8 @@ pub fn format_of(command: &Command) -> u32 {
             ..
         } => ORDER_HISTORY,
         Command::Order { .. } | Command::CloseMonth {} => ORDERS,
+        Command::OpenChange { covers: Some(_), .. } => RELEASES,
+        Command::ApplyWorkload { spec, .. } if !spec.hold.is_empty() => RELEASES,
         Command::ApplyWorkload { spec, .. }
             if matches!(spec.failover, FailoverAuthority::WithinRpo) =>
         {

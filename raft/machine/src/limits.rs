@@ -7,6 +7,8 @@ pub const MAX_VALIDITY: Millis = 15 * 60 * 1000;
 pub const SESSION_LENGTH: Millis = 24 * 60 * 60 * 1000;
 /// Open sessions for a key.
 pub const MAX_SESSIONS: u32 = 16;
+/// Sessions of a key that are open, or have ended within [`MAX_VALIDITY`].
+pub const MAX_KEPT_SESSIONS: u32 = 256;
 /// Sequence numbers that a session remembers.
 pub const WINDOW: u64 = 1024;
 /// The longest lifetime of an invitation.

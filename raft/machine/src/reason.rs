@@ -9,11 +9,10 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_model::instant::rfc3339;
-use verbund_model::resource::{
-    ChangeKind, ChangeTicket, FileGap, Incident, MaintenanceOf, Millis, Rows,
-};
-use verbund_model::{ClusterName, SiteName};
+use verbund_model::resource::{ChangeTicket, FileGap, Incident, MaintenanceOf, Millis, Rows};
+use verbund_model::{ClusterName, SiteName, TicketName};
 
+use crate::command::is_of_federation;
 use crate::format::REASONS_ARE_VALUES;
 use crate::state::State;
 
@@ -35,6 +34,13 @@ pub(crate) enum Purpose {
     Verdict {
         /// Log index of the verdict.
         index: u64,
+    },
+    /// A job has applied the workload or a secret.
+    Release {
+        /// The standard change that covers it.
+        change: TicketName,
+        /// Project and commit of the job, if its token names them.
+        source: String,
     },
 }
 
@@ -134,6 +140,10 @@ impl fmt::Display for Purpose {
             Self::Rules => "moved by the rules",
             Self::Exclusion => "moved because a site was excluded",
             Self::Verdict { index } => return write!(f, "moved because of verdict {index}"),
+            Self::Release { change, source } => {
+                let colon = if source.is_empty() { "" } else { ": " };
+                return write!(f, "released under change {change}{colon}{source}");
+            }
         })
     }
 }
@@ -230,7 +240,7 @@ impl State {
 /// Returns the description of a change as text.
 pub(crate) fn of_change(change: &ChangeTicket) -> String {
     // People describe their changes in their own words.
-    if change.kind == ChangeKind::Standard {
+    if !is_of_federation(&change.name) {
         return change.description.clone();
     }
     in_words::<ChangeReason>(&change.description)

@@ -6,7 +6,8 @@ use verbund_model::resource::{Invitation, InvitationUse, KeyOwner, Millis};
 use verbund_model::{Accepted, Command, Outcome, Refusal};
 
 use crate::command_context::{CommandContext, Decision, invalid, outcome};
-use crate::limits::{MAX_SESSIONS, MAX_VALIDITY, SESSION_LENGTH, WINDOW};
+use crate::format::RELEASES;
+use crate::limits::{MAX_KEPT_SESSIONS, MAX_SESSIONS, MAX_VALIDITY, SESSION_LENGTH, WINDOW};
 use crate::session::{Answer, InvitationAnswer, LastSession, Session};
 
 /// How many answers of ended sessions one entry deletes: more than it can add, but few enough to
@@ -90,7 +91,8 @@ impl CommandContext<'_> {
         if number <= last {
             return Err(Refusal::SessionNotNew { session: number, last });
         }
-        self.check_open_sessions()?;
+        self.make_room_for_session()?;
+
         let until = self.now.saturating_add(SESSION_LENGTH);
         let session = Session { id: self.index, opening: self.author.payload, until, highest: 0 };
         self.state.index.session_ends.insert((until, session.id), (key, number));
@@ -99,17 +101,33 @@ impl CommandContext<'_> {
         Ok(Accepted::SessionOpened { until })
     }
 
-    fn check_open_sessions(&self) -> Result<(), Refusal> {
-        let key = self.author.key;
-        let of_key = self.state.tables.sessions.range((key, 0)..=(key, u64::MAX));
-        let ends: Vec<Millis> =
-            of_key.map(|(_, session)| session.until).filter(|until| self.now < *until).collect();
-        match ends.iter().min() {
-            Some(first_end) if ends.len() >= MAX_SESSIONS as usize => {
-                Err(Refusal::TooManySessions { limit: MAX_SESSIONS, first_end: *first_end })
-            }
-            _ => Ok(()),
+    /// Ends the author's oldest session if there are too many. Its answers stay until its last
+    /// statement has expired, so nothing is applied twice.
+    fn make_room_for_session(&mut self) -> Result<(), Refusal> {
+        let (key, now) = (self.author.key, self.now);
+        let of_key = || self.state.tables.sessions.range((key, 0)..=(key, u64::MAX));
+
+        let open: Vec<_> = of_key().filter(|(_, session)| now < session.until).collect();
+        let oldest = open.iter().min_by_key(|(_, session)| session.until);
+        let Some((place, oldest)) = oldest.filter(|_| open.len() >= MAX_SESSIONS as usize) else {
+            return Ok(());
+        };
+        if self.state.format() < RELEASES {
+            return Err(Refusal::TooManySessions { limit: MAX_SESSIONS, first_end: oldest.until });
         }
+
+        let ends = of_key().map(|(_, session)| forgotten_at(session));
+        let kept: Vec<Millis> = ends.filter(|end| now <= *end).collect();
+        if let Some(first) = kept.iter().min().filter(|_| kept.len() >= MAX_KEPT_SESSIONS as usize)
+        {
+            return Err(Refusal::TooManySessions { limit: MAX_KEPT_SESSIONS, first_end: *first });
+        }
+
+        let (place, oldest) = (**place, Session::clone(oldest));
+        self.state.index.session_ends.remove(&(oldest.until, oldest.id));
+        self.state.index.session_ends.insert((now, oldest.id), place);
+        self.state.tables.sessions.put(place, Session { until: now, ..oldest });
+        Ok(())
     }
 
     fn answer_in_session(&mut self) -> Outcome {

@@ -15,10 +15,10 @@ use crate::id::{
 use crate::key::PublicKey;
 use crate::resource::{
     Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
-    CopyReport, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject, Group,
-    Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient,
-    ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite,
-    UserRole, VoterFinding, WorkloadSpec,
+    CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject,
+    Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs,
+    Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature,
+    Suite, UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -474,7 +474,7 @@ pub enum Command {
         name: ExceptionName,
     },
     /// A Softwarebetreiber opens a standard change. Until it is closed, the workload's automatic
-    /// moves use it.
+    /// moves use it, or the releases of jobs.
     OpenChange {
         /// Name of the change. Names that begin with `chg-` or `inc-` are reserved for the
         /// federation.
@@ -483,6 +483,11 @@ pub enum Command {
         workload: WorkloadName,
         /// Description of the change.
         description: String,
+        /// What the change allows (default: `failovers`). Needs log format 7.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "Coverage::some")]
+        #[schemars(with = "Coverage")]
+        covers: Option<Coverage>,
     },
     /// A Softwarebetreiber closes a standard change that is no longer needed, or an emergency
     /// change after its review.

@@ -9,6 +9,7 @@ mod amounts;
 mod authority;
 mod away;
 mod catalogue;
+mod change;
 mod cluster;
 mod coordinator;
 mod crypto;
@@ -47,6 +48,7 @@ pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;
 pub use catalogue::{CatalogueEntry, Policy};
+pub use change::{ChangeKind, ChangeTicket, Coverage};
 pub use cluster::{
     Cluster, ClusterSpec, ClusterStanding, Evidence, EvidenceSubject, Lease, LicenceVeto,
     Observation, Presence,
@@ -78,8 +80,8 @@ pub use place::{
     Operator, Requirements, Schutzbedarf, SiteFacts, Stage, Zone,
 };
 pub use placement::{
-    AwaitedDecision, Cause, ChangeKind, ChangeTicket, CopyPhase, CopyReport, CopyRole, Incident,
-    MembershipId, PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
+    AwaitedDecision, Cause, CopyPhase, CopyReport, CopyRole, Incident, MembershipId, PlacedCopy,
+    Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
 pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Replication, Rows};

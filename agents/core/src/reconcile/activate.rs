@@ -6,6 +6,7 @@ use std::sync::Arc;
 use verbund_model::resource::{CopyPhase, FenceLevel};
 
 use super::data::unopened;
+use super::hold::{is_held, is_paused};
 use super::own_objects::{self, OwnObjects};
 use super::{Work, fence};
 use crate::action::{Act, Why};
@@ -86,9 +87,10 @@ impl Work<'_> {
         observed: &ObservedCopy,
         context: &Context<'_>,
     ) {
-        if let NamespaceState::Ours(namespace) = &observed.namespace
-            && namespace.live["metadata"]["annotations"][names::PAUSED] == "true"
-        {
+        if is_held(copy, observed) {
+            return self.look_at_held(copy, observed);
+        }
+        if is_paused(observed) {
             return self.look(copy, observed, context);
         }
 
@@ -258,6 +260,16 @@ impl Work<'_> {
                     progress.note(&key.to_string(), readiness::of(&key.kind, &there.live))
                 }
             }
+        }
+        self.report(copy.epoch, progress.phase(observed));
+    }
+
+    /// Only reports the phase. The manifests are those of a later version, so only the objects that
+    /// exist count. Otherwise the copy would lose its requests.
+    fn look_at_held(&mut self, copy: &DesiredCopy, observed: &ObservedCopy) {
+        let mut progress = Progress::default();
+        for (key, there) in OwnObjects::of(self.workload.as_str(), observed).of_manifests() {
+            progress.note(&key.to_string(), readiness::of(&key.kind, &there.live));
         }
         self.report(copy.epoch, progress.phase(observed));
     }

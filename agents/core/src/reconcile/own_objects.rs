@@ -32,6 +32,13 @@ impl<'a> OwnObjects<'a> {
         self.objects.get(&key.identity()).map(|(_, object)| *object)
     }
 
+    /// Returns the objects that came from manifests of any version.
+    pub(crate) fn of_manifests(
+        &self,
+    ) -> impl Iterator<Item = (&'a ObjectKey, &'a ObservedObject)> + use<'a, '_> {
+        self.objects.values().copied().filter(|(key, _)| !self.is_base(key) && !self.is_copier(key))
+    }
+
     /// Returns true if deleting an object may delete data.
     pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
         pods::may_hold_data(&key.kind)

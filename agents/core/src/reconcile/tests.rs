@@ -2,6 +2,7 @@ mod copies;
 mod database;
 mod mirror;
 mod random;
+mod releases;
 mod secrets;
 mod standby;
 mod toy;

@@ -237,6 +237,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         manifests,
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts {

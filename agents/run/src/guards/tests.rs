@@ -36,6 +36,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
         manifests: Arc::new([]),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts::default(),

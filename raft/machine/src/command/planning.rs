@@ -3,7 +3,7 @@
 
 use verbund_model::phrase::{self, Phrase, ToPhrase as _, Whole};
 use verbund_model::resource::{
-    Cause, ChangeKind, ChangeTicket, CopyRole, PlacedCopy, Placement, Workload,
+    Cause, ChangeKind, ChangeTicket, CopyRole, Coverage, PlacedCopy, Placement, Workload,
 };
 use verbund_model::{ClusterName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Refused, Request, check, plan};
@@ -72,7 +72,8 @@ impl CommandContext<'_> {
         purpose: Purpose,
     ) -> Result<Ticket, Refusal> {
         let freeze = self.state.freeze_of(workload, self.now);
-        match self.standard_change(&workload.name).filter(|_| freeze.is_none()) {
+        let standard = self.standard_change(&workload.name, Coverage::Failovers);
+        match standard.filter(|_| freeze.is_none()) {
             Some(name) => Ok(Ticket::existing(name)),
             None => self.new_change(
                 workload,
@@ -82,7 +83,7 @@ impl CommandContext<'_> {
         }
     }
 
-    fn new_change(
+    pub(super) fn new_change(
         &self,
         workload: &Workload,
         kind: ChangeKind,
@@ -94,8 +95,9 @@ impl CommandContext<'_> {
             workload: workload.name.clone(),
             organisation: workload.organisation.clone(),
             kind,
+            covers: Coverage::default(),
             description: self.state.kept(reason),
-            closed: kind == ChangeKind::Normal,
+            closed: kind != ChangeKind::Emergency,
             review: String::new(),
         };
         Ok(Ticket { name, new: Some(new) })

@@ -28,7 +28,9 @@ impl CommandContext<'_> {
         same_values: bool,
         delegated: bool,
     ) -> Decision {
-        let organisation = self.living(workload)?.organisation.clone();
+        let owner = self.living(workload)?;
+        let (organisation, release) =
+            (owner.organisation.clone(), self.prepare_release(workload, Some(owner))?);
         let key = (workload.clone(), name.clone());
         let old = self.state.find::<SealedSecret>(&key).map(|found| &found.value);
 
@@ -67,6 +69,7 @@ impl CommandContext<'_> {
             values_since,
             exposed,
         });
+        self.put_release(workload, release);
         Ok(self.changed())
     }
 
@@ -125,7 +128,11 @@ impl CommandContext<'_> {
             let what = label::<SealedSecret>(&key);
             return Err(conflict(phrase::secret_needed(what)));
         }
+
+        let owner = self.state.workload(workload).map(|held| &held.value);
+        let release = self.prepare_release(workload, owner)?;
         self.delete::<SealedSecret>(&key);
+        self.put_release(workload, release);
         Ok(self.changed())
     }
 }

@@ -1,7 +1,7 @@
 //! Changes: no placement moves without one (Rahmenwerk 5.3.4).
 
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::{ChangeKind, ChangeTicket, Placement, Workload};
+use verbund_model::resource::{ChangeKind, ChangeTicket, Coverage, Placement, Workload};
 use verbund_model::{Accepted, Refusal, TicketName, WorkloadName};
 
 use super::form;
@@ -18,6 +18,7 @@ impl CommandContext<'_> {
         name: &TicketName,
         workload: &WorkloadName,
         description: &str,
+        covers: Coverage,
     ) -> Decision {
         let organisation = self.existing::<Workload>(workload)?.value.organisation.clone();
         self.absent::<ChangeTicket>(name)?;
@@ -32,6 +33,7 @@ impl CommandContext<'_> {
             workload: workload.clone(),
             organisation,
             kind: ChangeKind::Standard,
+            covers,
             description: description.to_owned(),
             closed: false,
             review: String::new(),
@@ -56,11 +58,11 @@ impl CommandContext<'_> {
 
     /// Returns the workload's changes for which `wanted` is true, by name, each with the index of
     /// its last change.
-    fn changes_of(
+    fn changes_of<F: Fn(&ChangeTicket) -> bool>(
         &self,
         workload: &WorkloadName,
-        wanted: fn(&ChangeTicket) -> bool,
-    ) -> impl Iterator<Item = (u64, TicketName)> + use<'_> {
+        wanted: F,
+    ) -> impl Iterator<Item = (u64, TicketName)> + use<'_, F> {
         let names = self.state.index.changes.of(workload);
         names.into_iter().filter_map(move |name| {
             let change = self.state.find::<ChangeTicket>(&name)?;
@@ -68,10 +70,15 @@ impl CommandContext<'_> {
         })
     }
 
-    /// Returns the standard change that covers automatic moves: the first open one, by name.
-    pub(crate) fn standard_change(&self, workload: &WorkloadName) -> Option<TicketName> {
-        let mut open = self
-            .changes_of(workload, |change| change.kind == ChangeKind::Standard && !change.closed);
+    /// Returns the first open standard change that covers this, by name.
+    pub(crate) fn standard_change(
+        &self,
+        workload: &WorkloadName,
+        covers: Coverage,
+    ) -> Option<TicketName> {
+        let mut open = self.changes_of(workload, |change| {
+            change.kind == ChangeKind::Standard && change.covers == covers && !change.closed
+        });
         open.next().map(|(_, name)| name)
     }
 
@@ -96,6 +103,11 @@ impl CommandContext<'_> {
             self.delete::<ChangeTicket>(&name);
         }
     }
+}
+
+/// Returns true if the federation has opened the change with this name.
+pub(crate) fn is_of_federation(name: &TicketName) -> bool {
+    name.as_str().starts_with(CHANGE)
 }
 
 /// Fails if the name is reserved for the federation.

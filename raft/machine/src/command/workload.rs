@@ -33,7 +33,10 @@ impl CommandContext<'_> {
 
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
         let new_database = old.is_some_and(|old| database(&old.value) != database(&workload));
-        let ticket = self.planned_change(&workload, Purpose::Apply, emergency)?;
+        let ticket = match self.prepare_release(name, Some(&workload))? {
+            Some(release) => release,
+            None => self.planned_change(&workload, Purpose::Apply, emergency)?,
+        };
         let plan = self.state.plan_applied(&workload, self.now, ticket.name.clone())?;
 
         if let Some(expected) = expect {
@@ -72,6 +75,8 @@ impl CommandContext<'_> {
     /// running copies, the workload is deleted at once.
     pub(crate) fn delete_workload(&mut self, name: &WorkloadName) -> Decision {
         let workload = self.living(name)?.clone();
+        self.prepare_release(name, None)?;
+
         let placement = self.state.find::<Placement>(name).map(|found| found.value.clone());
         let ticket = self.normal_change(&workload, Purpose::Delete)?;
         let change = ticket.name.clone();
@@ -171,6 +176,7 @@ impl State {
             return Err(invalid("customer", phrase::no_organisation(customer)));
         }
         self.check_workload(&workload.name, &workload.spec)?;
+        self.check_hold(workload)?;
         self.check_ordered(workload)?;
         self.check_names(workload)
     }

@@ -195,6 +195,7 @@ fn failover_ignores_a_freeze_but_names_it() {
     let mut scene =
         Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
     let open = |name: TicketName| Command::OpenChange {
+        covers: None,
         name,
         workload: workload("w"),
         description: "Schwenk".into(),

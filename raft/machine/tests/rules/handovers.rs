@@ -37,6 +37,7 @@ fn scenario() -> (Scenario, Signer) {
     let secret = set(&scenario, 1, false);
     scenario.federation.act(&chef, secret);
     let open = Command::OpenChange {
+        covers: None,
         name: name("immer"),
         workload: workload("w"),
         description: "x".to_owned(),

@@ -105,6 +105,7 @@ fn open_standard_change_covers_a_failover() {
     let (mut scenario, old, _) = with_exclusive(FenceLevel::Data, AUTOMATIC);
     let ada = scenario.ada();
     let open = Command::OpenChange {
+        covers: None,
         name: name("jederzeit"),
         workload: workload("w"),
         description: "Schwenk".into(),
@@ -634,6 +635,7 @@ fn reserved_ticket_names_are_refused() {
     let (mut scenario, _, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let ada = scenario.ada();
     let open = |text: &str| Command::OpenChange {
+        covers: None,
         name: name(text),
         workload: workload("w"),
         description: "x".into(),

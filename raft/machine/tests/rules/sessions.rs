@@ -151,7 +151,7 @@ fn session_numbers_must_increase() {
 }
 
 #[test]
-fn seventeenth_session_must_wait_until_the_first_ends() {
+fn before_format_7_a_seventeenth_session_must_wait() {
     let (mut federation, author) = federation(); // has opened number 1
     let first_end = federation.state.last_session(&author.id).unwrap().until;
     for number in 2..=16 {
@@ -164,6 +164,40 @@ fn seventeenth_session_must_wait_until_the_first_ends() {
         matches!(open(&mut federation, &author, 18), Outcome::Accepted(_)),
         "the first session has just ended"
     );
+}
+
+#[test]
+fn seventeenth_session_ends_the_oldest_and_keeps_its_answers() {
+    let (mut federation, author) = federation();
+    federation.switch_all_on();
+    let before = signed(&author, in_session(&federation, &author, 1, 9, entry(1)).to_payload());
+    let first = federation.apply(&before);
+
+    for number in 2..=17 {
+        assert!(matches!(open(&mut federation, &author, number), Outcome::Accepted(_)));
+    }
+    assert_eq!(federation.apply(&before), first);
+    for (session, is_open) in [(1, false), (2, true)] {
+        let outcome =
+            federation.send(&author, in_session(&federation, &author, session, 10, entry(2)));
+        assert_eq!(matches!(outcome, Outcome::Accepted(_)), is_open, "{outcome:?}");
+    }
+}
+
+#[test]
+fn key_keeps_at_most_256_sessions() {
+    let (mut federation, author) = federation();
+    federation.switch_all_on();
+    for number in 2..=256 {
+        assert!(matches!(open(&mut federation, &author, number), Outcome::Accepted(_)));
+    }
+
+    let outcome = open(&mut federation, &author, 257);
+    let Outcome::Refused(Refusal::TooManySessions { limit: 256, first_end }) = outcome else {
+        panic!("{outcome:?}")
+    };
+    federation.clock = first_end + 1;
+    assert!(matches!(open(&mut federation, &author, 258), Outcome::Accepted(_)));
 }
 
 #[test]

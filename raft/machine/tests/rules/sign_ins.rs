@@ -1,5 +1,7 @@
 //! A portal lends roles to a short-lived key.
 
+mod releases;
+
 use std::collections::BTreeSet;
 use std::path::Path;
 

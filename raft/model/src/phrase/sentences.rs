@@ -563,4 +563,11 @@ sentences! {
     sign_in_too_long(until) "it must end in the future, and not after {until}";
     sign_ins_of_user() "the portal's number of sign-ins";
     sign_ins_of_organisation() "the organisation's number of sign-ins";
+
+    // Releases.
+    hold_needs_parallel() "only a parallel workload can be held";
+    no_cluster_to_hold(cluster) "there is no cluster {cluster}";
+    release_needs_person(workload) "a sign-in cannot create or delete {workload} in production, or change its stage";
+    release_needs_change(workload) "{workload} is in production, and has no open change that covers releases";
+    release_in_freeze(workload, of, reason) "{workload} gets no releases during the freeze of {of} ({reason})";
 }

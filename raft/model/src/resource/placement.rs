@@ -228,42 +228,6 @@ pub struct Verdict {
     pub remaining: Vec<WorkloadName>,
 }
 
-/// The kind of a change (Rahmenwerk, Appendix).
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum ChangeKind {
-    /// The change was approved beforehand, and can be repeated.
-    Standard,
-    /// The change was approved for this one time.
-    Normal,
-    /// The change was made at once, and is reviewed afterwards.
-    Emergency,
-}
-
-/// A change. Every move of a workload needs one (Rahmenwerk 5.3.4).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct ChangeTicket {
-    /// Name of the change.
-    pub name: TicketName,
-    /// Name of the workload.
-    pub workload: WorkloadName,
-    /// Name of the organisation that runs the workload.
-    pub organisation: OrgName,
-    /// Kind of the change.
-    pub kind: ChangeKind,
-    /// Description of the change.
-    pub description: String,
-    /// Whether the change is closed.
-    pub closed: bool,
-    /// Result of the review when the change was closed. Empty if there is none. Emergency changes
-    /// can only be closed with a review.
-    #[serde(default)]
-    pub review: String,
-}
-
 /// A problem of a workload that its Softwarebetreiber must know of, such as an impaired or lost
 /// cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

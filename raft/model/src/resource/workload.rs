@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Data, DistanceClass, Maintenance, Postgres, Requirements, ServedName};
 use crate::document::Document;
-use crate::id::{OrgName, SecretName, SiteName, WorkloadName};
+use crate::id::{ClusterName, OrgName, SecretName, SiteName, WorkloadName};
 
 /// The fence level of an exclusive workload. It determines what stops the old copy when its cluster
 /// cannot be reached.
@@ -118,6 +118,14 @@ pub struct WorkloadSpec {
         deserialize_with = "stored::some_names"
     )]
     pub names: Vec<ServedName>,
+    /// Clusters whose running copies keep the version that they have, from 1 to 8. Only for a
+    /// parallel workload.
+    #[serde(
+        default,
+        skip_serializing_if = "BTreeSet::is_empty",
+        deserialize_with = "stored::some_clusters"
+    )]
+    pub hold: BTreeSet<ClusterName>,
     /// Times at which planned moves may happen.
     #[serde(default)]
     pub maintenance: Maintenance,

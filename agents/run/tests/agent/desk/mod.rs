@@ -54,6 +54,7 @@ pub fn copy(
         manifests: bodies.iter().map(|body| Document::from_value(body).unwrap()).collect(),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },

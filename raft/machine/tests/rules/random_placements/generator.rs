@@ -496,7 +496,15 @@ impl Generator {
                 let fresh = self.fresh(if taken { "chg" } else { "standard" });
                 let name = first.map_or_else(|| name(&fresh), |change| change.value.name.clone());
                 let workload = self.workload(state);
-                (ada, Command::OpenChange { name, workload, description: "Schwenk".to_owned() })
+                (
+                    ada,
+                    Command::OpenChange {
+                        covers: None,
+                        name,
+                        workload,
+                        description: "Schwenk".to_owned(),
+                    },
+                )
             }
             79..=82 => {
                 let open = state.changes().map(|change| &change.value);

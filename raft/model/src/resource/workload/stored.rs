@@ -1,8 +1,8 @@
 //! The two forms of a [`WorkloadSpec`]: JSON, and the binary form of snapshots and of the state's
 //! hash.
 //!
-//! The binary form has no names of fields, so it cannot get optional ones. A workload with `data`
-//! or `names` stores them in a further variant of its mode. All other workloads keep their bytes.
+//! The binary form has no names of fields, so it cannot get optional ones. A workload with `data`,
+//! `names` or `hold` stores them in a further variant of its mode. All others keep their bytes.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::{FailoverAuthority, FenceLevel, Mode, Standby, WorkloadSpec};
 use crate::document::Document;
-use crate::id::SecretName;
+use crate::id::{ClusterName, SecretName};
 use crate::resource::{Data, Maintenance, Postgres, Requirements, ServedName};
 
 #[derive(Serialize, Deserialize)]
@@ -20,6 +20,7 @@ enum StoredMode<'a> {
     Parallel(u8),
     Served(Mode, Option<Postgres>, Cow<'a, [ServedName]>),
     Copied(Mode, StoredData<'a>, Cow<'a, [ServedName]>),
+    Held(Mode, Option<StoredData<'a>>, Cow<'a, [ServedName]>, Cow<'a, BTreeSet<ClusterName>>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -28,6 +29,23 @@ struct StoredData<'a> {
     wait: u32,
     volumes: Cow<'a, BTreeSet<String>>,
     secrets: Cow<'a, BTreeSet<String>>,
+}
+
+impl<'a> From<&'a Data> for StoredData<'a> {
+    fn from(data: &'a Data) -> Self {
+        Self {
+            postgres: data.postgres.clone(),
+            wait: data.wait,
+            volumes: Cow::Borrowed(&data.volumes),
+            secrets: Cow::Borrowed(&data.secrets),
+        }
+    }
+}
+
+impl From<StoredData<'_>> for Data {
+    fn from(StoredData { postgres, wait, volumes, secrets }: StoredData<'_>) -> Self {
+        Self { postgres, wait, volumes: volumes.into_owned(), secrets: secrets.into_owned() }
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -54,14 +72,12 @@ impl Serialize for WorkloadSpec {
 
         let names = Cow::Borrowed(self.names.as_slice());
         let mode = match (self.mode.clone(), &self.data) {
+            (mode, data) if !self.hold.is_empty() => {
+                let data = data.as_ref().map(StoredData::from);
+                StoredMode::Held(mode, data, names, Cow::Borrowed(&self.hold))
+            }
             (mode, Some(data)) if !data.is_only_database() => {
-                let data = StoredData {
-                    postgres: data.postgres.clone(),
-                    wait: data.wait,
-                    volumes: Cow::Borrowed(&data.volumes),
-                    secrets: Cow::Borrowed(&data.secrets),
-                };
-                StoredMode::Copied(mode, data, names)
+                StoredMode::Copied(mode, data.into(), names)
             }
             (mode, _) if self.has_data_or_names() => {
                 StoredMode::Served(mode, self.database(), names)
@@ -95,15 +111,17 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
         }
 
         let stored = Stored::deserialize(deserializer)?;
+        let mut hold = BTreeSet::new();
         let (mode, data, names) = match stored.mode {
             StoredMode::Exclusive(fence) => (Mode::Exclusive { fence }, None, Vec::new()),
             StoredMode::Parallel(copies) => (Mode::Parallel { copies }, None, Vec::new()),
             StoredMode::Served(mode, data, names) => {
                 (mode, data.map(Data::from), names.into_owned())
             }
-            StoredMode::Copied(mode, StoredData { postgres, wait, volumes, secrets }, names) => {
-                let (volumes, secrets) = (volumes.into_owned(), secrets.into_owned());
-                (mode, Some(Data { postgres, wait, volumes, secrets }), names.into_owned())
+            StoredMode::Copied(mode, data, names) => (mode, Some(data.into()), names.into_owned()),
+            StoredMode::Held(mode, data, names, held) => {
+                hold = held.into_owned();
+                (mode, data.map(Data::from), names.into_owned())
             }
         };
 
@@ -118,6 +136,7 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
             failover: stored.failover,
             data,
             names,
+            hold,
             maintenance: stored.maintenance.into_owned(),
             secrets: stored.secrets.into_owned(),
             sealed_manifests: stored.sealed_manifests.into_owned(),
@@ -126,8 +145,8 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
     }
 }
 
-// Earlier releases refuse the fields `data` and `names`, even if they are empty. All replicas must
-// give the same answer, so these two functions refuse empty values.
+// Earlier releases refuse the fields `data`, `names` and `hold`, even if they are empty. All
+// replicas must give the same answer, so these functions refuse empty values.
 
 pub(super) fn some_data<'de, D: Deserializer<'de>>(
     deserializer: D,
@@ -144,4 +163,11 @@ pub(super) fn some_names<'de, D: Deserializer<'de>>(
     } else {
         Ok(names)
     }
+}
+
+pub(super) fn some_clusters<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<BTreeSet<ClusterName>, D::Error> {
+    let clusters = Some(BTreeSet::deserialize(deserializer)?).filter(|all| !all.is_empty());
+    clusters.ok_or_else(|| de::Error::custom("hold must not be empty; leave the field out"))
 }

@@ -407,6 +407,7 @@ impl WorkloadText {
                 maintenance: Maintenance::default(),
                 secrets: self.secrets.clone(),
                 sealed_manifests: BTreeSet::new(),
+                hold: BTreeSet::new(),
                 manifests: self.manifests.clone(),
             },
             deleting: false,

@@ -1,0 +1,61 @@
+//! Roll-outs: which version of a workload a copy runs, and whether that version is ready.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use verbund_model::resource::CopyPhase;
+
+use crate::desired::{DesiredCopy, DesiredRole};
+use crate::observed::ObservedCopy;
+use crate::reconcile::{OwnObjects, is_held, is_paused};
+use crate::{names, readiness};
+
+/// The version that a copy should run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Release {
+    /// Log index of the last change of the workload, or of a secret that it names.
+    pub version: u64,
+    /// True if the copy was active before that, and keeps its objects as they are.
+    pub is_held: bool,
+}
+
+/// The progress of an active copy towards one version of its workload.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Rollout {
+    /// The highest `resourceVersion` of the workload and the secrets that it names, as the agent
+    /// knew them.
+    pub version: u64,
+    /// Epoch of the copy.
+    pub epoch: u64,
+    /// `ready` only if all objects have this version and are ready, and all Jobs are complete.
+    pub phase: CopyPhase,
+}
+
+impl Rollout {
+    /// Returns the progress of a copy for which the agent reports `phase`. That phase decides who
+    /// gets requests, so an earlier version can be ready in it. `None` unless the copy is active.
+    #[must_use]
+    pub fn of(copy: &DesiredCopy, observed: &ObservedCopy, phase: CopyPhase) -> Option<Self> {
+        let release = copy.release.filter(|_| copy.role == DesiredRole::Active)?;
+
+        let reason = if is_paused(observed) {
+            Some(format!("the cluster's operator has paused it ({})", names::PAUSED))
+        } else if is_held(copy, observed) {
+            Some("spec.hold keeps the earlier version".to_owned())
+        } else {
+            running_job(copy, observed).filter(|_| phase == CopyPhase::Ready)
+        };
+        let phase = reason.map_or(phase, |reason| CopyPhase::Starting { reason });
+        Some(Self { version: release.version, epoch: copy.epoch, phase })
+    }
+}
+
+/// Names a Job that may still fail, such as a migration.
+fn running_job(copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
+    let own = OwnObjects::of(copy.workload.as_str(), observed);
+    let running = own.of_manifests().find(|(key, there)| {
+        key.kind.group == "batch" && key.kind.kind == "Job" && !readiness::is_over(&there.live)
+    });
+    running.map(|(key, _)| format!("{key}: not complete yet"))
+}
