@@ -6,7 +6,7 @@ export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
 .PHONY: help prerequisites build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
-.PHONY: test check advisories chaos chaos-controls chaos-data chaos-application soak screenshots deb image chart sbom
+.PHONY: test check advisories chaos chaos-controls chaos-data chaos-application soak screenshots deb image job-image chart sbom
 
 define help
 Try
@@ -35,6 +35,7 @@ Build and release
   make install          install the release binary in PREFIX=/usr/local, with sudo if necessary
   make deb              build the Debian package and its SBOM; prints the package's path
   make image            build the container image for daemons and agents, and its SBOM; prints the image's path
+  make job-image        build an image with a shell for jobs of pipelines; WITH='/usr/bin/helm …' adds programs
   make chart            build the Helm chart of the agent; prints its path
   make sbom             write the binary's SBOM (CycloneDX); prints its path
   make advisories       check the dependencies against the RustSec database; needs a network
@@ -49,6 +50,7 @@ Choose one with make e2e WHAT=...
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
   files          the rsync recipe of release 0.3 still works, with a failover and the way back (root)
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
+  pipeline       the example pipeline in gitlab-ci-local, with faults; moving in from Argo CD and Helm (root); ONLY=jobs,moving-in RUNS=50
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
   update         a federation of each release in FROM='0.3 0.2' is updated site by site, with RATE=200 writes per second
   rules          the federation's rules beside Pod Security, cel-go, cosign, Trivy, Grype, trestle and release 0.3 (root); ONLY=clusters,images
@@ -59,7 +61,7 @@ Choose one with make e2e WHAT=...
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
-e2e_names = long data data-controls applications files fencing restarts update rules charts clients portal sign-in tools packages
+e2e_names = long data data-controls applications files fencing pipeline restarts update rules charts clients portal sign-in tools packages
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -205,6 +207,11 @@ test-fencing: prerequisites kubernetes
 	$(with_e2e)
 	$(e2e) fencing --runs $(or $(RUNS),10)
 
+test-pipeline: prerequisites kubernetes helm
+	@.ci/prerequisites keycloak image
+	$(with_e2e)
+	$(e2e) pipeline $(ONLY:%=--only %) $(RUNS:%=--runs %)
+
 test-restarts: prerequisites kubernetes
 	$(with_e2e)
 	$(e2e) restarts --times $(or $(TIMES),10)
@@ -314,7 +321,7 @@ install: dist
 # Packages contain the released binary, or the one in VERBUND.
 packages = $(CARGO_TARGET_DIR)/packages
 packaged = VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/dist/verbund)
-deb image: $(if $(VERBUND),,dist)
+deb image job-image: $(if $(VERBUND),,dist)
 
 deb:
 	@.ci/prerequisites deb
@@ -325,6 +332,10 @@ image:
 	@cargo build --quiet --locked --profile dist --package verbund-files
 	@guard=$$(agents/guard/static) && $(packaged) GUARD=$$guard \
 	  VERBUND_FILES=$(CARGO_TARGET_DIR)/dist/verbund-files deploy/image/build $(packages)
+
+job-image:
+	@.ci/prerequisites image
+	@$(packaged) deploy/image/build --job $(packages) $(WITH)
 
 chart: helm
 	@$$(.ci/helm where) package --destination $(packages) deploy/chart

@@ -48,6 +48,7 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
         Act::Exclude(site) => exclude(world, site),
         Act::Replace(site) => replace_node(world, site),
         Act::Order => order(world),
+        Act::Release => crate::release::begin(world),
         Act::Recover(site) => recovery::recover(world, site),
         Act::Restore(site) => recovery::restore(world, site),
     }

@@ -45,7 +45,7 @@ const FAULTS: [MakeFault; 24] = [
     |random, _| Fault::Ambush(Moment::Opening, random.site()),
 ];
 
-const ALL_ACTS: [MakeAct; 11] = [
+const ALL_ACTS: [MakeAct; 12] = [
     Generator::join,
     |random| random.departing().map(Act::Leave),
     |random| random.departing().map(Act::Exclude),
@@ -55,6 +55,7 @@ const ALL_ACTS: [MakeAct; 11] = [
     |random| Some(Act::RotateCa(random.site())),
     |random| Some(Act::Replace(random.site())),
     |_| Some(Act::Order),
+    |_| Some(Act::Release),
     |random| Some(Act::Recover(random.site())),
     |random| Some(Act::Restore(random.site())),
 ];

@@ -18,6 +18,7 @@ mod faults;
 mod interrupt;
 mod load;
 mod machine;
+mod release;
 mod run;
 mod shop;
 mod world;

@@ -122,6 +122,8 @@ impl Run {
         safety::exclusive_workloads(&self.world)?;
 
         let took = healed?;
+        crate::release::complete(&mut self.world)?;
+
         self.counts.longest_healing = self.counts.longest_healing.max(took);
         Ok(took)
     }

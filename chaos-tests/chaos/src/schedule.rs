@@ -128,6 +128,8 @@ pub enum Act {
     Replace(SiteNumber),
     /// A clerk orders a service at a portal.
     Order,
+    /// A job begins to update a parallel workload, one cluster after the other.
+    Release,
     /// All other sites lose their nodes, and the federation is founded again from this site's
     /// shorter log.
     Recover(SiteNumber),

@@ -18,6 +18,7 @@ use verbund_testbed::{Space, Testbed};
 use crate::desk::Desk;
 use crate::load::{self, History, Load, TRY};
 use crate::machine::{METRICS, Machine};
+use crate::release::Release;
 use crate::schedule::SiteNumber;
 use crate::shop::Shop;
 
@@ -65,6 +66,8 @@ pub struct World {
     pub orders: Vec<String>,
     /// From the first order on.
     pub shop: Option<Shop>,
+    /// Until the federation has healed.
+    pub release: Option<Release>,
     pub record: Record,
     has_delay: bool,
     shim_library: PathBuf,

@@ -28,6 +28,20 @@ pub struct Said {
     pub err: String,
 }
 
+impl Said {
+    /// Runs a command to its end. Accepts any exit code.
+    pub fn of(command: &mut Command) -> Result<Self> {
+        let arguments = format!("{:?}", Vec::from_iter(command.get_args()));
+        let output = command.output().with_context(|| format!("running {arguments}"))?;
+        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
+        Ok(Self {
+            code: output.status.code().unwrap_or(-1),
+            out: text(output.stdout),
+            err: text(output.stderr),
+        })
+    }
+}
+
 /// Returns the tested binary: `$VERBUND_BIN`, or `verbund` in the directory of this program's
 /// build.
 pub fn binary() -> Result<PathBuf> {
@@ -117,16 +131,7 @@ impl UserCli {
 
     /// Like [`UserCli::say`], with `enter` before the command.
     pub fn say_in(&self, enter: &[String], arguments: &[&str]) -> Result<Said> {
-        let output = self
-            .command_in(enter, arguments)
-            .output()
-            .with_context(|| format!("running verbund {arguments:?}"))?;
-        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        Ok(Said {
-            code: output.status.code().unwrap_or(-1),
-            out: text(output.stdout),
-            err: text(output.stderr),
-        })
+        Said::of(&mut self.command_in(enter, arguments))
     }
 
     /// Runs a command that must succeed, and returns its standard output.

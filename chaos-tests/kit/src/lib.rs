@@ -24,6 +24,7 @@ pub mod der;
 pub mod federation;
 pub mod helm;
 pub mod identity_provider;
+pub mod job;
 pub mod joiner;
 pub mod market;
 pub mod metrics;

@@ -19,6 +19,8 @@ const STOP: Duration = Duration::from_mins(1);
 pub struct Keycloak {
     port: u16,
     process: Option<Process>,
+    /// Further clients of the realm.
+    clients: Vec<Value>,
 }
 
 /// kc.sh passes `SIGTERM` on to Java. After `SIGKILL`, Java would continue to run.
@@ -31,7 +33,7 @@ impl Drop for Keycloak {
 impl Keycloak {
     /// Chooses the port, so that a portal can name it.
     pub fn new() -> Result<Self> {
-        Ok(Self { port: Ports::free()?, process: None })
+        Ok(Self { port: Ports::free()?, process: None, clients: Vec::new() })
     }
 
     #[must_use]
@@ -42,6 +44,36 @@ impl Keycloak {
     /// Its host differs from the portal's, so that browsers treat the two as different sites.
     fn url(&self, path: &str) -> String {
         format!("http://localhost:{}/{path}", self.port)
+    }
+
+    /// Adds a client whose tokens have these claims, and last this many seconds.
+    pub fn add_client(
+        &mut self,
+        name: &str,
+        audience: &str,
+        claims: &[(&str, &str)],
+        seconds: u32,
+    ) {
+        let mapper = |name: &str, kind: &str, mut config: Value| {
+            config["access.token.claim"] = "true".into();
+            json!({ "name": name, "protocol": "openid-connect", "protocolMapper": kind, "config": config })
+        };
+        let claim = |(name, value): &(&str, &str)| {
+            let config =
+                json!({ "claim.name": name, "claim.value": value, "jsonType.label": "String" });
+            mapper(name, "oidc-hardcoded-claim-mapper", config)
+        };
+
+        let mut mappers: Vec<Value> = claims.iter().map(claim).collect();
+        mappers.push(mapper(
+            "aud",
+            "oidc-audience-mapper",
+            json!({ "included.custom.audience": audience }),
+        ));
+        self.clients.push(json!({
+            "clientId": name, "secret": PASSWORD, "serviceAccountsEnabled": true, "protocolMappers": mappers,
+            "attributes": { "access.token.lifespan": seconds.to_string() },
+        }));
     }
 
     /// Starts the Keycloak in `home` with a new database. `users` are in the form of its exports.
@@ -57,6 +89,7 @@ impl Keycloak {
             std::fs::remove_dir_all(&data)?;
         }
         realm["users"] = users;
+        realm["clients"].as_array_mut().context("no clients")?.append(&mut self.clients);
         std::fs::create_dir_all(data.join("import"))?;
         std::fs::write(data.join("import/kiel-realm.json"), realm.to_string())?;
 
@@ -82,12 +115,13 @@ impl Keycloak {
 
     /// Returns an access token of the realm's program.
     pub fn program(&self) -> Result<String> {
-        self.token(
-            "kiel",
-            &format!(
-                "grant_type=client_credentials&client_id=einkauf-programm&client_secret={PASSWORD}"
-            ),
-        )
+        self.token_of("einkauf-programm")
+    }
+
+    pub fn token_of(&self, client: &str) -> Result<String> {
+        let form =
+            format!("grant_type=client_credentials&client_id={client}&client_secret={PASSWORD}");
+        self.token("kiel", &form)
     }
 
     fn administrator(&self) -> Result<String> {

@@ -33,6 +33,7 @@ pub mod keycloak;
 mod kubernetes;
 pub mod operator;
 mod ordering;
+pub mod pipeline;
 mod resolver;
 pub mod restarts;
 pub mod rules;

@@ -79,6 +79,11 @@ fn delegate(federation: &Federation) -> Result<()> {
 
 /// Asks the resolver for the address of `host`.
 pub(crate) async fn resolve(resolver: SocketAddr, host: &str) -> Result<Ipv4Addr> {
+    Ok(resolve_all(resolver, host).await?[0])
+}
+
+/// Returns all addresses of `host`. Fails if it has none.
+pub(crate) async fn resolve_all(resolver: SocketAddr, host: &str) -> Result<Vec<Ipv4Addr>> {
     let mut query = Message::query();
     query.metadata.recursion_desired = true;
     query.queries.push(Query::query(Name::from_ascii(host)?, RecordType::A));
@@ -89,9 +94,10 @@ pub(crate) async fn resolve(resolver: SocketAddr, host: &str) -> Result<Ipv4Addr
         .await
         .context("the resolver does not answer")??;
     let response = Message::from_vec(&buffer[..length])?;
-    let address = response.answers.iter().find_map(|record| match record.data {
+    let addresses = response.answers.iter().filter_map(|record| match record.data {
         RData::A(address) => Some(address.0),
         _ => None,
     });
-    address.with_context(|| format!("{host} has no address: {}", response.response_code))
+    let addresses = Some(Vec::from_iter(addresses)).filter(|all| !all.is_empty());
+    addresses.with_context(|| format!("{host} has no address: {}", response.response_code))
 }

@@ -179,6 +179,19 @@ pub fn of_refusal(refusal: &Refusal) -> Option<String> {
     }
 }
 
+/// Returns what a person must do, if the release of a job waits for one.
+pub fn of_release(refusal: &Refusal) -> Option<String> {
+    let Refusal::Conflict { what } = refusal else { return None };
+    let workload = what.value("workload")?.to_string();
+
+    if what.is("release_needs_change") {
+        Some(t!("release-change-remedy", workload = workload))
+    } else {
+        let needs_person = what.is("release_needs_person") || what.is("release_in_freeze");
+        needs_person.then(|| t!("release-person-remedy"))
+    }
+}
+
 /// Returns true if only an administrator of one organisation has the permission.
 fn is_administrator(needed: &Phrase) -> bool {
     needed.is("user_with_role_in")

@@ -83,6 +83,9 @@ pub struct Client {
     format: Arc<AtomicU32>,
 }
 
+/// The variable with the ID token of a pipeline's job.
+pub const ID_TOKEN: &str = "VERBUND_ID_TOKEN";
+
 /// How long to keep trying, by default.
 const DEADLINE: Duration = Duration::from_secs(30);
 /// How long to keep trying, by default, while no site answers or none has a quorum. Longer than an
@@ -142,6 +145,12 @@ impl Client {
             own_session: Some(Arc::default()),
             ..self.clone()
         }
+    }
+
+    /// Returns true if the author is a sign-in, which has its roles from a portal.
+    #[must_use]
+    pub const fn is_signed_in(&self) -> bool {
+        self.own_session.is_some()
     }
 
     /// Returns true if a log format is switched on. Once it is, no site is asked again.

@@ -75,6 +75,12 @@ impl Paths {
         self.state.join("sealed")
     }
 
+    /// Returns the directory for the keys of jobs that have signed in.
+    #[must_use]
+    pub fn sign_ins(&self) -> PathBuf {
+        self.state.join("sign-ins")
+    }
+
     #[must_use]
     pub fn certificates(&self) -> PathBuf {
         self.cache.join("certificates")

@@ -45,7 +45,7 @@ impl Client {
         let (method, body) = match question {
             Question::Clear(_) => (Method::DELETE, Vec::new()),
             Question::DryRun(asked) => (Method::POST, serde_json::to_vec(&asked.workload)?),
-            Question::Logs(_) | Question::Events(_) | Question::Data(_) => {
+            Question::Logs(_) | Question::Events(_) | Question::Data(_) | Question::Rollout(_) => {
                 (Method::GET, Vec::new())
             }
         };
@@ -130,6 +130,7 @@ fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
 
     let noun = match question {
         Question::Events(_) => "events",
+        Question::Rollout(_) => "rollout",
         Question::Data(_) => "data",
         Question::DryRun(_) => "dry-run",
         Question::Clear(clearing) => {

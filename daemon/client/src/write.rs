@@ -386,6 +386,9 @@ impl Client {
             self.other_contexts(refusal).into_iter().chain(super::error::of_refusal(refusal));
         let failure = Failure::new(format!("{about}: {}", verbund_errors::refusal(refusal)))
             .of_kind(refusal.into());
+        if let Some(remedy) = super::error::of_release(refusal) {
+            return failure.remedy(remedy).exit_with(Exit::Waiting);
+        }
         remedies.fold(failure, |failure, remedy| failure.and_remedy(&remedy))
     }
 }

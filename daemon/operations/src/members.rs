@@ -14,6 +14,7 @@ pub mod fingerprint;
 pub mod former;
 pub mod hand_over;
 pub mod invitation;
+pub mod job;
 pub mod leaving;
 pub mod member;
 pub mod node;

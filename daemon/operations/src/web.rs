@@ -1,15 +1,51 @@
-//! Requests to web servers outside the federation, directly or through the site's proxy.
+//! Requests to web servers outside the federation, directly or through the site's proxy, and the
+//! tokens that they carry.
 
 use std::error::Error;
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+use data_encoding::BASE64URL_NOPAD;
+use hyper::Uri;
 use reqwest::{Request, Response, Url};
 use rustls::RootCertStore;
+use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_model::HostName;
 use verbund_texts::t;
 use verbund_tls::{Proxy, ProxyAuth};
+
+/// Maximum size of a token of an identity provider, in bytes.
+pub const MAX_TOKEN: usize = 16 * 1024;
+
+/// Parses the URL of another server. Requests contain credentials, so plain HTTP must stay on this
+/// machine.
+#[must_use]
+pub fn safe_url(text: &str) -> Option<Url> {
+    let url: Uri = text.parse().ok()?;
+    let host = url.host()?.trim_matches(['[', ']']);
+    let is_local =
+        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let is_safe =
+        url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
+    (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
+}
+
+/// Returns the claims of a token without any check. `None` if it is no JWT, or too large.
+#[must_use]
+pub fn unchecked_claims(token: &str) -> Option<Value> {
+    let [_, claims, _] = token.split('.').collect::<Vec<_>>()[..] else { return None };
+    let json =
+        BASE64URL_NOPAD.decode(claims.as_bytes()).ok().filter(|_| token.len() <= MAX_TOKEN)?;
+    serde_json::from_slice(&json).ok().filter(Value::is_object)
+}
+
+/// Returns true if the claims of a token name this audience.
+#[must_use]
+pub fn has_audience(claims: &Value, audience: &str) -> bool {
+    let stated = &claims["aud"];
+    stated == audience || stated.as_array().is_some_and(|all| all.iter().any(|one| one == audience))
+}
 
 /// Returns the settings of a proxy. Fails if its address or one of the exceptions has the wrong
 /// form.

@@ -16,6 +16,7 @@ pub use self::description::DOCUMENT;
 pub use self::tickets::{add_messages, is_visible};
 use crate::exchange::{JSON, Reply};
 use crate::routing::handler;
+use crate::sign_in::jobs;
 
 pub fn routes() -> Router {
     let describe =
@@ -26,6 +27,7 @@ pub fn routes() -> Router {
         .route("/v1/catalogue", get(handler(lists::services)))
         .route("/v1/orders", get(handler(lists::orders)).post(handler(orders::place)))
         .route("/v1/incidents/{name}/messages", post(handler(tickets::message)))
+        .route(jobs::PATH, post(handler(jobs::sign_in)))
         .route("/v1/statements", get(handler(lists::statements)));
     let mut by_name = vec![
         ("/v1/catalogue", get(handler(lists::service))),

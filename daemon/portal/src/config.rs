@@ -1,12 +1,10 @@
 //! The portal's file: where it listens, who may log in, and who gets events.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
-use http::Uri;
-use reqwest::Url;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use verbund_client::failure::Failure;
@@ -227,16 +225,4 @@ impl PortalConfig {
             .trim_start_matches('\u{feff}')
             .to_owned())
     }
-}
-
-/// Parses the URL of another server. Requests contain credentials, so plain HTTP must stay on this
-/// machine.
-pub fn safe_url(text: &str) -> Option<Url> {
-    let url: Uri = text.parse().ok()?;
-    let host = url.host()?.trim_matches(['[', ']']);
-    let is_local =
-        host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    let is_safe =
-        url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
-    (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
 }

@@ -76,7 +76,7 @@ impl Call {
     /// Returns the client that signs changes. For a token, that writes a sign-in first.
     pub async fn writer(&self) -> Result<Client, Failure> {
         match &self.borrowed {
-            Some(Borrowed { borrower, grant }) => borrower.client(self.client(), grant).await,
+            Some(Borrowed { borrower, grant, .. }) => borrower.client(self.client(), grant).await,
             None => Ok(self.client().clone()),
         }
     }

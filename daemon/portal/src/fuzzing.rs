@@ -11,8 +11,8 @@ use crate::api::wire::{
 };
 use crate::exchange::{Reply, read_json, read_query};
 pub use crate::sign_in::browsers::return_address;
-pub use crate::sign_in::provider::unchecked_claims;
 use crate::{broker, gate};
+pub use verbund_operations::web::unchecked_claims;
 
 /// Returns the name and the password in a request.
 #[must_use]

@@ -21,10 +21,11 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Network;
+use verbund_operations::web::safe_url;
 use verbund_texts::t;
 use verbund_tls::{ConnectionSlot, Gate, Limits};
 
-use crate::config::{ListenConfig, PortalConfig, safe_url};
+use crate::config::{ListenConfig, PortalConfig};
 use crate::exchange::READ_TIMEOUT;
 use crate::{Portal, routing};
 

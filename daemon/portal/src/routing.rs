@@ -20,7 +20,7 @@ use verbund_texts::{in_language, t};
 use crate::exchange::{Call, Reply};
 use crate::listen::Entrance;
 use crate::sign_in::browsers::Door;
-use crate::sign_in::programs;
+use crate::sign_in::{jobs, programs};
 use crate::{Portal, api, broker, gate};
 
 const BROKER: &str = "/v2/";
@@ -62,6 +62,9 @@ pub async fn answer(
         let caller = match (programs::token(request.headers()), &entrance.url) {
             (Some(token), Some(url)) => {
                 let (caller, borrowed) = programs::identify(portal, url, token).await?;
+                if uri.path() != jobs::PATH && portal.store.is_spent(&borrowed.token)? {
+                    return Err(jobs::spent());
+                }
                 (caller, Some(borrowed))
             }
             _ => (gate::identify(&portal.callers, request.headers())?, None),

@@ -2,9 +2,11 @@
 //! that lives only in its memory. No site sees a token or a name.
 //!
 //! `provider` talks to the identity provider, and `rules` turns claims into roles. People come in
-//! through `browsers` and get one of the `sessions`. `programs` send a token with each request.
+//! through `browsers` and get one of the `sessions`. `programs` send a token with each request,
+//! and `jobs` exchange theirs for the sign-in of a key that the portal never sees.
 
 pub mod browsers;
+pub mod jobs;
 pub mod programs;
 pub mod provider;
 pub mod rules;
@@ -70,10 +72,12 @@ impl SignIn {
 
     /// Applies the rules. If none matches, logs the claims that they name, and fails.
     fn grant(&self, subject: &UserId, claims: &Claims) -> Result<Grant, Failure> {
+        let is_of_gitlab = rules::is_of_gitlab(&claims.all);
         let grant = rules::grant(&self.rules, &claims.all).ok_or_else(|| {
             let claims = clean_text(&rules::named_claims(&self.rules, &claims.all));
             tracing::warn!(%subject, claims, "no rule matches a token; compare signIn.rules with its claims");
-            Failure::new(t!("sign-in-no-rule")).of_kind(ProblemKind::NotAuthorised)
+            let text = if is_of_gitlab { t!("job-no-rule") } else { t!("sign-in-no-rule") };
+            Failure::new(text).of_kind(ProblemKind::NotAuthorised)
         })?;
 
         if grant.workloads.len() as u64 > MAX_SIGN_IN_WORKLOADS {

@@ -1,5 +1,5 @@
 //! The file with what the federation does not know: delivered events, ticket references, bindings,
-//! the earlier names of clients, and the key for pseudonyms.
+//! the earlier names of clients, the tokens that jobs have used, and the key for pseudonyms.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -10,7 +10,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Millis;
+use verbund_model::{Hash, KeyId};
 use verbund_texts::t;
+
+/// How long a used token is remembered after its end, in case the clock is set back.
+const KEPT_TOKEN: Millis = 60 * 60 * 1000;
 
 /// By subscription and subject: a [`Delivered`] as JSON.
 const DELIVERED: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new("delivered");
@@ -20,6 +24,8 @@ const STARTED: TableDefinition<'_, &str, Millis> = TableDefinition::new("started
 const BINDINGS: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new("bindings");
 /// The name of each client that the portal has ever had.
 const CLIENTS: TableDefinition<'_, &str, ()> = TableDefinition::new("clients");
+/// By the hash of a job's token: the id of the key that it has signed in, and the token's end.
+const SPENT: TableDefinition<'_, [u8; 32], ([u8; 32], Millis)> = TableDefinition::new("spent");
 /// By purpose: a secret key.
 const KEYS: TableDefinition<'_, &str, [u8; 32]> = TableDefinition::new("keys");
 
@@ -44,6 +50,7 @@ impl Store {
             let transaction = database.begin_write()?;
             transaction.open_table(DELIVERED)?;
             transaction.open_table(BINDINGS)?;
+            transaction.open_table(SPENT)?;
             transaction.commit()?;
             Ok(Self(database))
         };
@@ -100,6 +107,29 @@ impl Store {
 
         transaction.commit()?;
         Ok(key)
+    }
+
+    /// Binds a token to a key, unless it has one. Returns the key that it has.
+    pub fn spend(
+        &self,
+        token: &Hash,
+        key: KeyId,
+        ends: Millis,
+        now: Millis,
+    ) -> Result<KeyId, Failure> {
+        let transaction = self.0.begin_write()?;
+        let mut table = transaction.open_table(SPENT)?;
+        table.retain(|_, (_, ends)| now < ends.saturating_add(KEPT_TOKEN))?;
+        let first = table.get(token.0)?.map_or(key.0.0, |found| found.value().0);
+        table.insert(token.0, (first, ends))?;
+        drop(table);
+
+        transaction.commit()?;
+        Ok(KeyId(Hash(first)))
+    }
+
+    pub fn is_spent(&self, token: &Hash) -> Result<bool, Failure> {
+        Ok(self.0.begin_read()?.open_table(SPENT)?.get(token.0)?.is_some())
     }
 
     /// Notes the names of the present clients. Returns them with all earlier ones.

@@ -88,6 +88,7 @@ const MISSING_ROWS: &str = " is down, and there is no automatic failover: ";
 /// see. The log adds why a change could not wait, and the freeze in which it was made.
 const CHANGES: &[(&str, &str, &str)] = &[
     ("applied by its operator", "applied by its operator", "vom Softwarebetreiber angewendet"),
+    ("released under change", "released under the change", "Release unter dem Change"),
     ("deleted by its operator", "deleted by its operator", "vom Softwarebetreiber gelöscht"),
     ("relocated by its operator", "moved by its operator", "vom Softwarebetreiber verlegt"),
     (

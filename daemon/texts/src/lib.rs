@@ -73,6 +73,7 @@ files!(
     "problem.ftl",
     "recover.ftl",
     "refusal.ftl",
+    "release.ftl",
     "report.ftl",
     "review.ftl",
     "root.ftl",

@@ -9,18 +9,23 @@ use verbund_client::context::{Context, Contexts};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::paths::Paths;
-use verbund_client::{Change, Client, Settings};
+use verbund_client::{Change, Client, Settings, say};
 use verbund_keys::PassphraseSource;
 use verbund_model::Accepted;
 use verbund_operations::changes::outcome;
+use verbund_operations::members::job::{Access, Job};
 use verbund_site::passphrases::Passphrases;
 use verbund_texts::t;
+use verbund_view::clean_line;
 
 use crate::cli::{self, Global};
 use crate::output::Output;
 
 /// Maximum length of a typed or pasted line, in bytes.
 const MAX_LINE: u64 = 64 * 1024;
+
+/// Messages use this name for the context of a job.
+const JOB: &str = "VERBUND_PORTAL";
 
 /// One run of a client command.
 pub struct App {
@@ -29,6 +34,7 @@ pub struct App {
     /// True if the command line names the source of passphrases. False if a variable does.
     source_said: bool,
     used: RefCell<Option<Arc<Client>>>,
+    job: RefCell<Option<Arc<Client>>>,
 }
 
 impl App {
@@ -37,7 +43,7 @@ impl App {
     #[must_use]
     pub fn new(global: Global, source_said: bool) -> Self {
         let output = Output::new(global.output);
-        Self { global, output, source_said, used: RefCell::default() }
+        Self { global, output, source_said, used: RefCell::default(), job: RefCell::default() }
     }
 
     pub fn paths(&self) -> Result<Paths, Failure> {
@@ -51,12 +57,45 @@ impl App {
         Ok((name.to_owned(), context.clone()))
     }
 
-    /// Returns a client of the chosen context.
+    /// Returns a client of the chosen context, or of the job that runs this command.
     pub fn client(&self) -> Result<Arc<Client>, Failure> {
+        if let Some(job) = self.job()? {
+            return Ok(job);
+        }
+
         let (name, context) = self.context()?;
         let client = Arc::new(self.client_of(&name, context, self.paths()?));
         self.used.replace(Some(Arc::clone(&client)));
         Ok(client)
+    }
+
+    /// Signs in, if the environment is that of a pipeline's job and no context is named.
+    fn job(&self) -> Result<Option<Arc<Client>>, Failure> {
+        if self.global.context.is_some() || self.job.borrow().is_some() {
+            return Ok(self.job.borrow().clone());
+        }
+        let Some(job) = Job::from_environment()? else { return Ok(None) };
+
+        // Callers are not async, and a runtime cannot be entered from within another one.
+        let paths = self.paths()?;
+        let sign_in = || {
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+            runtime.block_on(job.sign_in(&paths))
+        };
+        let Access { author, signed_in, is_new } = std::thread::scope(|scope| {
+            scope.spawn(sign_in).join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })?;
+
+        if is_new {
+            let (user, source) =
+                (format!("{}.{}", signed_in.organisation, signed_in.user), &signed_in.source);
+            say(&clean_line(&match source.as_str() {
+                "" => t!("job-signed-in", user = user),
+                source => t!("job-signed-in-for", user = user, source = source),
+            }));
+        }
+        let client = self.client_of(JOB, signed_in.context()?, paths).with_author(author);
+        Ok(Some(Arc::clone(self.job.borrow_mut().insert(Arc::new(client)))))
     }
 
     /// Updates what the context knows about other sites. Called after each successful command.

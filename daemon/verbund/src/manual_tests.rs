@@ -329,7 +329,8 @@ fn every_document_is_accepted() {
 #[test]
 fn applications_are_accepted_with_their_claims() {
     let examples = fs::read_dir(root().join("deploy/examples")).unwrap();
-    let files: Vec<_> = examples.map(|entry| entry.unwrap().path().join("workload.yaml")).collect();
+    let files = examples.map(|entry| entry.unwrap().path().join("workload.yaml"));
+    let files: Vec<_> = files.filter(|file| file.exists()).collect();
     assert!(files.len() >= 4, "{files:?}");
 
     let organisation = "dataport".parse().unwrap();

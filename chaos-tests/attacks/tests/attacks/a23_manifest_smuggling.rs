@@ -79,6 +79,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
             .collect(),
         secrets: Default::default(),
         sealed_manifests: Default::default(),
+        release: None,
         database: None,
         data: None,
         amounts: Amounts::default(),

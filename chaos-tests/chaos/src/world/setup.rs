@@ -46,6 +46,7 @@ impl World {
             workloads: BTreeMap::new(),
             orders: Vec::new(),
             shop: None,
+            release: None,
             record: Record::default(),
             has_delay: schedule.delay,
             shim_library,

@@ -24,6 +24,7 @@ mod page_promises;
 mod page_tasks;
 mod portal;
 mod quorum_recovery;
+mod releases;
 mod replaced_responsibilities;
 mod sealed_secrets;
 mod sign_in;

@@ -1,5 +1,5 @@
-//! `/v1/workloads/{name}/logs`, `/events`, `/data` and `/dry-run`: questions about a workload that
-//! are answered where it runs.
+//! `/v1/workloads/{name}/logs`, `/events`, `/rollout`, `/data` and `/dry-run`: questions about a
+//! workload that are answered where it runs.
 //!
 //! The agents of the clusters where the workload has a copy answer, for `/data` also those where it
 //! had one. For `/dry-run`, a cluster's API server tries the workload before it is applied. The
@@ -18,8 +18,8 @@ use http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_agent_core::{
-    AgentAnswer, Clearing, ClusterEvent, LogLine, LogQuery, Question, ServerDryRun, TriedObject,
-    WorkloadData,
+    AgentAnswer, Clearing, ClusterEvent, LogLine, LogQuery, Question, Rollout, ServerDryRun,
+    TriedObject, WorkloadData,
 };
 use verbund_identity::AskedBy;
 use verbund_identity::envelope::MAX_PAYLOAD;
@@ -68,7 +68,7 @@ pub struct LogsQuery {
     previous: bool,
 }
 
-/// The query for events and data of a workload.
+/// The query for events, the roll-out and data of a workload.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EventsQuery {
@@ -154,6 +154,37 @@ pub async fn events<F: Federation>(
         _ => None,
     };
     answer(&service, &caller, &headers, (Question::Events(workload), cluster), found).await
+}
+
+pub fn describe_rollout(to: &mut Description) {
+    of_workload(to.get(
+        "/v1/workloads/{name}/rollout",
+        "getRollout",
+        "placement",
+        "Returns for each active copy which version of the workload it runs, and whether that is ready.",
+    ))
+    .more("Allowed for the same roles as the events. A copy has no item until its agent has checked it.")
+    .query::<EventsQuery>()
+    .problems(&[ProblemKind::Malformed])
+    .answers::<Answers<Rollout>>(200, "The result for each copy, or the reason why there is none.", &MARKS)
+    .end();
+}
+
+/// Returns the progress of a workload's active copies.
+pub async fn rollout<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+    headers: HeaderMap,
+    path: Result<Path<String>, PathRejection>,
+    parsed: Result<Query<EventsQuery>, QueryRejection>,
+) -> Result<Response, Problem> {
+    reader_name(&caller)?;
+    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
+    let found = |found| match found {
+        AgentAnswer::Rollout(rollout) => Some(rollout),
+        _ => None,
+    };
+    answer(&service, &caller, &headers, (Question::Rollout(workload), cluster), found).await
 }
 
 pub fn describe_data(to: &mut Description) {

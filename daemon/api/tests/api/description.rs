@@ -205,6 +205,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("getReasons", get("/v1/why/kfz")),
         ("getLogs", asked("/v1/workloads/kfz/logs?tail=5")),
         ("getEvents", asked("/v1/workloads/kfz/events")),
+        ("getRollout", asked("/v1/workloads/kfz/rollout")),
         ("getData", asked("/v1/workloads/kfz/data")),
         ("clearData", clear),
         ("dryRunWorkload", dry_run),

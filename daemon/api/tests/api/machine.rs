@@ -331,6 +331,7 @@ fn placing() -> Vec<Command> {
             },
         },
         Command::OpenChange {
+            covers: None,
             name: name("std"),
             workload: name("kfz"),
             description: "moves by itself".into(),

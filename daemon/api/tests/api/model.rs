@@ -260,6 +260,7 @@ fn placing_commands() -> Vec<Command> {
         },
         Command::ApproveException { name: name("x") },
         Command::OpenChange {
+            covers: None,
             name: name("t"),
             workload: workload.clone(),
             description: "d".into(),
@@ -792,6 +793,7 @@ fn placement_resources_match_their_schemas() {
         Object::Lease(held(Lease { cluster: name("c"), generation: 1, open: true, opened_at: 2 })),
         Object::Presence(held(Presence { site: name("s"), number: 1, lost: true })),
         Object::Change(held(ChangeTicket {
+            covers: Default::default(),
             name: name("chg-1"),
             workload: workload.clone(),
             organisation: organisation.clone(),

@@ -5,9 +5,13 @@ pub mod amounts;
 mod chart;
 mod dns;
 mod facts;
+pub(crate) mod faults;
 pub mod fixed;
+pub(crate) mod kustomize;
+pub(crate) mod leftovers;
 pub mod manifests;
 pub mod names;
+mod program;
 #[cfg(test)]
 mod tests;
 pub mod units;
@@ -22,13 +26,12 @@ use serde_json::{Map, Value, json};
 use verbund_agent_core::pods;
 use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{
-    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, ExceptionSubject,
-    FenceLevel, LicenceVeto, Millis, Mode, SiteFacts, Timings, Workload, WorkloadSpec,
+    Cluster, ClusterSpec, Consent, Coverage, Evidence, EvidenceKind, EvidenceSubject,
+    ExceptionSubject, FenceLevel, LicenceVeto, Millis, Mode, SiteFacts, Timings, Workload,
+    WorkloadSpec,
 };
 use verbund_model::view::Kind;
-use verbund_model::{
-    Command, Document, Hash, OrgName, SiteName, TicketName, WorkloadName, WrittenResource,
-};
+use verbund_model::{Command, Document, Hash, OrgName, SiteName, WorkloadName, WrittenResource};
 use verbund_texts::t;
 
 use self::amounts::Requests;
@@ -36,6 +39,7 @@ use self::chart::Chart;
 use self::volatile::Volatile;
 use crate::documents::values;
 use crate::services::order::customer::OrderSpec;
+use crate::workloads::ticket;
 
 /// Where a document comes from, and the command line's defaults for it.
 #[derive(Clone, Copy)]
@@ -48,24 +52,37 @@ pub struct Origin<'a> {
     pub clusters: &'a [Cluster],
 }
 
-/// Reads a `spec` strictly. Fails with the path of the field and what is wrong with it.
+/// Reads a `spec` strictly. Fails with the path of each wrong field, and what is wrong with it.
 pub fn read<T: DeserializeOwned>(spec: Value) -> Result<T, String> {
-    serde_path_to_error::deserialize(spec).map_err(|error| wrong("spec", &error))
+    read_at("spec", spec)
 }
 
-/// Returns which field below `parent` is wrong, and why. If YAML read a text as another type, the
-/// error suggests quotes.
+/// Reads one field of a spec.
+fn at<T: DeserializeOwned>(field: &str, value: Value) -> Result<T, String> {
+    read_at(&format!("spec.{field}"), value)
+}
+
+/// Reads the value at a path in the same way.
+pub(crate) fn read_at<T: DeserializeOwned>(path: &str, value: Value) -> Result<T, String> {
+    T::deserialize(&value).map_err(|_| faults::of::<T>(path, value).join("\n    "))
+}
+
+/// Returns which field below `parent` is wrong, and why.
 pub fn wrong(parent: &str, error: &serde_path_to_error::Error<serde_json::Error>) -> String {
-    let (path, reason) = (error.path().to_string(), error.inner().to_string());
+    explained(parent, &error.path().to_string(), &error.inner().to_string())
+}
+
+/// Translates a parser's reason. If YAML read a text as another type, it suggests quotes.
+fn explained(parent: &str, path: &str, reason: &str) -> String {
     let parts: Vec<&str> =
-        [parent, &path].into_iter().filter(|part| !matches!(*part, "" | ".")).collect();
+        [parent, path].into_iter().filter(|part| !matches!(*part, "" | ".")).collect();
     let field = if parts.is_empty() { String::new() } else { format!("{}: ", parts.join(".")) };
     let typed = ["integer", "floating point", "boolean"]
         .iter()
         .any(|kind| reason.contains(&format!("invalid type: {kind}")));
     let quotes =
         if typed && reason.contains("string") { t!("document-quotes") } else { String::new() };
-    format!("{field}{}{quotes}", verbund_texts::form(&reason))
+    format!("{field}{}{quotes}", verbund_texts::form(reason))
 }
 
 /// Parses the name in `metadata`.
@@ -93,26 +110,109 @@ pub struct Described {
     pub volatile: Vec<Volatile>,
     /// Whether the amounts come from the manifests.
     pub computes_amounts: bool,
+    /// Kind and name of the hooks for tests, and of the Namespace, that are not applied.
+    pub left_out: Vec<String>,
 }
 
 /// Fields of a workload's document besides those of [`WorkloadSpec`].
 const OWN_FIELDS: &[&str] = &["organisation", "customer", "manifestFiles", "chart"];
 
-/// Fails if a workload's document has an unknown field. This is checked before missing fields,
-/// because a mistyped field is both.
-fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
+/// Removes the unknown fields of a workload's document, and names each. A mistyped field gets its
+/// right name, so that it is not reported as missing, too.
+fn unknown_fields(fields: &mut Map<String, Value>) -> Vec<String> {
     let known = || OWN_FIELDS.iter().chain(values::fields::<WorkloadSpec>()).copied();
-    let Some(unknown) = fields.keys().find(|field| known().all(|known| known != field.as_str()))
-    else {
-        return Ok(());
-    };
-    let field = format!("spec.{unknown}");
-    Err(match known().find(|known| values::is_similar(unknown, known)) {
-        Some(near) => t!("document-unknown-near", field = field, near = near),
-        None => {
-            t!("document-unknown", field = field, allowed = known().collect::<Vec<_>>().join(", "))
+    let mut found = Vec::new();
+
+    for (name, value) in std::mem::take(fields) {
+        let field = format!("spec.{name}");
+        if known().any(|known| known == name) {
+            fields.insert(name, value);
+        } else if let Some(near) = known().find(|known| values::is_similar(&name, known)) {
+            found.push(t!("document-unknown-near", field = field, near = near));
+            fields.entry(near).or_insert(value);
+        } else {
+            let allowed = known().collect::<Vec<_>>().join(", ");
+            found.push(t!("document-unknown", field = field, allowed = allowed));
         }
-    })
+    }
+    found
+}
+
+/// The fields of a workload's document that name its objects.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Sources {
+    #[serde(default)]
+    manifests: Vec<Value>,
+    #[serde(default)]
+    manifest_files: Vec<String>,
+    chart: Option<Chart>,
+}
+
+/// The other fields besides those of [`WorkloadSpec`].
+#[derive(Deserialize)]
+struct Parties {
+    organisation: Option<OrgName>,
+    customer: Option<OrgName>,
+}
+
+/// Reads a workload's document without its objects. Fails with every mistake.
+fn outline(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<(Workload, Sources), String> {
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    let mut wrong = unknown_fields(fields);
+    // The log refuses these fields without a value, because earlier releases do. Templates often
+    // write them like that.
+    let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
+    fields
+        .retain(|field, value| !(["data", "names", "hold"].contains(&&**field) && is_empty(value)));
+
+    let mut take = |names: &[&str]| -> Map<String, Value> {
+        names.iter().filter_map(|name| fields.remove_entry(*name)).collect()
+    };
+    let (parties, sources) =
+        (take(&["organisation", "customer"]), take(&["manifests", "manifestFiles", "chart"]));
+    if !sources.is_empty() {
+        fields.insert("manifests".to_owned(), json!([]));
+    }
+
+    let parties = read(parties.into()).and_then(|Parties { organisation, customer }| {
+        let organisation = organisation.or_else(|| origin.organisation.cloned());
+        Ok((organisation.ok_or_else(|| t!("apply-no-organisation"))?, customer))
+    });
+    match (named(name), parties, read(spec), read(sources.into())) {
+        (Ok(name), Ok((organisation, customer)), Ok(spec), Ok(sources)) if wrong.is_empty() => {
+            Ok((Workload { name, organisation, customer, spec, deleting: false }, sources))
+        }
+        (name, parties, spec, sources) => {
+            wrong.extend(
+                [name.err(), parties.err(), spec.err(), sources.err()].into_iter().flatten(),
+            );
+            Err(wrong.join("\n    "))
+        }
+    }
+}
+
+impl Sources {
+    /// Returns all objects, each with the places that differ at each rendering.
+    fn objects(
+        self,
+        workload: &Workload,
+        origin: Origin<'_>,
+    ) -> Result<Vec<(Value, Volatile)>, String> {
+        let written =
+            [self.manifests, manifests::in_files(&self.manifest_files, origin.directory)?];
+        let written = manifests::documents(written.concat())?.into_iter();
+        let mut all: Vec<_> = written.map(|object| (object, Volatile::new())).collect();
+
+        if let Some(chart) = self.chart {
+            let (name, wanted) = (workload.name.as_str(), &workload.spec.requirements);
+            let rendered = chart.render(name, wanted, origin.clusters, origin.directory);
+            let (objects, volatile): (Vec<Value>, Vec<Volatile>) =
+                rendered.map_err(|reason| format!("spec.chart: {reason}"))?.into_iter().unzip();
+            all.extend(manifests::documents(objects)?.into_iter().zip(volatile));
+        }
+        Ok(all)
+    }
 }
 
 /// Reads a workload's document: its own fields, and those of [`WorkloadSpec`].
@@ -122,52 +222,19 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
     if computes_amounts {
         spec["requirements"]["amounts"] = json!({});
     }
+    let (mut workload, sources) = outline(name, spec, origin)?;
 
-    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
-    check_fields(fields)?;
-    // The log refuses these fields without a value, because earlier releases do. Templates often
-    // write them like that.
-    let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
-    fields.retain(|field, value| !(matches!(field.as_str(), "data" | "names") && is_empty(value)));
-    let organisation = match fields.remove("organisation") {
-        Some(value) => at("organisation", value)?,
-        None => origin.organisation.cloned().ok_or_else(|| t!("apply-no-organisation"))?,
-    };
-    let customer =
-        fields.remove("customer").map(|value| at("customer", value)).transpose()?.flatten();
-    let name: WorkloadName = named(name)?;
+    let all = sources.objects(&workload, origin)?.into_iter();
+    let (left_out, kept): (Vec<_>, Vec<_>) =
+        all.partition(|(object, _)| leftovers::is_left_out(object, name));
+    let left_out = left_out.iter().map(|(object, _)| leftovers::label(object)).collect();
+    let (objects, volatile): (Vec<Value>, Vec<Volatile>) = kept.into_iter().unzip();
+    leftovers::check(&objects)?;
 
-    let (files, chart) = (fields.remove("manifestFiles"), fields.remove("chart"));
-    let mut volatile = Vec::new();
-    if files.is_some() || chart.is_some() || fields.contains_key("manifests") {
-        let mut all = match fields.remove("manifests") {
-            None => Vec::new(),
-            Some(Value::Array(inline)) => inline,
-            Some(_) => return Err(t!("document-list", field = "spec.manifests")),
-        };
-        if let Some(files) = files {
-            let files: Vec<String> = at("manifestFiles", files)?;
-            all = manifests::with_files(all, &files, origin.directory)?;
-        }
-        all = manifests::documents(all)?;
-        all.retain(|object| !manifests::is_plain_namespace(object, name.as_str()));
-        volatile.resize(all.len(), Volatile::new());
-        if let Some(chart) = chart {
-            let chart: Chart = at("chart", chart)?;
-            let wanted =
-                at("requirements", fields.get("requirements").cloned().unwrap_or_default())?;
-            let rendered = chart.render(name.as_str(), &wanted, origin.clusters, origin.directory);
-            let (objects, new): (Vec<Value>, Vec<Volatile>) =
-                rendered.map_err(|reason| format!("spec.chart: {reason}"))?.into_iter().unzip();
-            all.extend(manifests::documents(objects)?);
-            volatile.extend(new);
-        }
-        fields.insert("manifests".to_owned(), Value::Array(all));
-    }
-
-    let mut spec: WorkloadSpec = read(spec)?;
+    let spec = &mut workload.spec;
+    spec.manifests = at("manifests", objects.into())?;
     if computes_amounts {
-        spec.requirements.amounts = Requests::of(&spec).amounts;
+        spec.requirements.amounts = Requests::of(spec).amounts;
     }
     if spec.mode == (Mode::Exclusive { fence: FenceLevel::Guard }) {
         for manifest in &mut spec.manifests {
@@ -177,14 +244,8 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
         }
     }
 
-    let workload = Workload { name, organisation, customer, spec, deleting: false };
     manifests::judge(&workload)?;
-    Ok(Described { workload, volatile, computes_amounts })
-}
-
-/// Reads one field of a spec.
-fn at<T: DeserializeOwned>(field: &str, value: Value) -> Result<T, String> {
-    read::<T>(value).map_err(|reason| reason.replacen("spec", &format!("spec.{field}"), 1))
+    Ok(Described { workload, volatile, computes_amounts, left_out })
 }
 
 #[derive(Deserialize)]
@@ -221,6 +282,8 @@ struct ExceptionFields {
 struct ChangeFields {
     workload: WorkloadName,
     description: String,
+    #[serde(default)]
+    covers: Coverage,
     #[serde(default, rename = "organisation")]
     _organisation: Option<OrgName>,
 }
@@ -303,8 +366,8 @@ pub fn requested(
             Command::RequestException { name: named(name)?, rule, subject: workload, reason, until }
         }
         Kind::Change => {
-            let ChangeFields { workload, description, .. } = read(spec)?;
-            Command::OpenChange { name: named::<TicketName>(name)?, workload, description }
+            let ChangeFields { workload, description, covers, .. } = read(spec)?;
+            ticket::open_change(named(name)?, workload, description, covers).command
         }
         Kind::Timings => {
             let read: TimingsFields = read(spec)?;
@@ -356,10 +419,12 @@ fn written(kind: Kind, name: &str, mut spec: Value) -> Result<WrittenResource, S
 
     let mut variant = kind.as_str().to_owned();
     variant[..1].make_ascii_lowercase();
-    serde_path_to_error::deserialize(json!({ variant.as_str(): spec })).map_err(|error| {
-        let reason =
-            wrong("", &error).replacen(&format!("{variant}.{named_by}"), "metadata.name", 1);
-        reason.replacen(&variant, "spec", 1)
+    read_at("", json!({ variant.as_str(): spec })).map_err(|reasons| {
+        let shown = |reason: &str| {
+            let reason = reason.replacen(&format!("{variant}.{named_by}"), "metadata.name", 1);
+            reason.replacen(&variant, "spec", 1)
+        };
+        reasons.lines().map(shown).collect::<Vec<_>>().join("\n")
     })
 }
 

@@ -36,9 +36,19 @@ pub fn documents(text: &str) -> Result<Vec<Value>, String> {
     let text = unmarked(text);
     let all = match json(&text) {
         Some(all) => all,
-        None => Composer::new(&text).all().map_err(|reason| copied(&text).unwrap_or(reason))?,
+        None => Composer::new(&text).all().map_err(|reason| explained(&text, reason))?,
     };
     Ok(all.into_iter().flat_map(manifest::unfold).collect())
+}
+
+/// Adds the likely cause to the parser's reason.
+fn explained(text: &str, reason: String) -> String {
+    let is_template = |line: &str| line.trim_start().starts_with("{{") || line.contains(": {{");
+    match (copied(text), text.lines().position(is_template)) {
+        (Some(cause), _) => cause,
+        (None, Some(at)) => t!("yaml-template", reason = reason, line = at + 1),
+        (None, None) => reason,
+    }
 }
 
 /// Explains the first line with characters that were added when the text was copied or saved.

@@ -12,7 +12,7 @@ use verbund_model::resource::{
     KeyOwner, Millis, Organisation, RegisteredKey, RoleBinding, SignIn, Standing, UserRole,
 };
 use verbund_model::view::Kind;
-use verbund_model::{Algorithm, Command, KeyId, UserId, WrittenResource};
+use verbund_model::{Algorithm, Command, KeyId, PublicKey, UserId, WrittenResource};
 use verbund_texts::t;
 
 use crate::cache::lists::Lists as _;
@@ -54,6 +54,30 @@ impl Grant {
         let operates = roles.contains(&UserRole::Softwarebetreiber);
         let workloads = if operates { self.workloads.clone() } else { BTreeSet::new() };
         (may_act && has(&UserRole::Portal)).then_some(Self { roles, workloads })
+    }
+}
+
+/// A key that is to get roles of a portal's user.
+pub struct Loan {
+    pub key: PublicKey,
+    pub subject: UserId,
+    pub source: String,
+    pub until: Millis,
+}
+
+impl Loan {
+    /// Writes the sign-in.
+    pub async fn write(self, portal: &Client, grant: &Grant) -> Result<SignIn, Failure> {
+        let (Self { key, subject, source, until }, by) = (self, portal.author().await?.id());
+        let (organisation, user) = key::user(portal).await?;
+        let Grant { roles, workloads } = grant.clone();
+        let name = verbund_identity::key_id(&key);
+        let sign_in =
+            SignIn { name, key, by, organisation, user, subject, source, roles, workloads, until };
+
+        let resource = WrittenResource::SignIn(sign_in.clone());
+        portal.write(t!("about-sign-in"), Command::Apply { resource }).await?;
+        Ok(sign_in)
     }
 }
 
@@ -111,24 +135,14 @@ impl Borrower {
     }
 
     async fn sign_in(&self, portal: &Client, grant: &Grant) -> Result<(SignIn, Client), Failure> {
-        let (organisation, user) = key::user(portal).await?;
         let author = Author::in_memory(SoftwareKey::generate(Algorithm::P256)?);
-        let sign_in = SignIn {
-            name: author.id(),
+        let loan = Loan {
             key: author.signer().public_key().clone(),
-            by: portal.author().await?.id(),
-            organisation,
-            user,
             subject: self.subject.clone(),
             source: String::new(),
-            roles: grant.roles.clone(),
-            workloads: grant.workloads.clone(),
             until: now() + DURATION,
         };
-
-        let resource = WrittenResource::SignIn(sign_in.clone());
-        portal.write(t!("about-sign-in"), Command::Apply { resource }).await?;
-        Ok((sign_in, portal.with_author(author)))
+        Ok((loan.write(portal, grant).await?, portal.with_author(author)))
     }
 
     /// Forgets the key, and ends its sign-in in the log.

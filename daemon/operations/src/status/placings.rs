@@ -12,7 +12,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, OrgName, SiteName};
-use verbund_texts::{listed, local, t};
+use verbund_texts::{listed, local, millis_of, t};
 
 use super::causes::merged;
 use super::{StatusIssue, standbys};
@@ -25,6 +25,8 @@ use crate::workloads::{placing, silence, ticket};
 
 /// Evidence that expires within this time should be renewed now.
 const ENDING_MS: Millis = 30 * 24 * 60 * 60 * 1000;
+/// A hold of this age was probably forgotten.
+const HELD_MS: Millis = 60 * 60 * 1000;
 
 /// Returns what is wrong with placements, or needs attention. Only the node's own state is read, so
 /// that the status works without a leader.
@@ -62,6 +64,8 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
 
+    all.extend(held(&lists.parts(Kind::Workload, &["hold"]).await?, verbund_client::now()));
+
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
     all.extend(ending(
@@ -75,6 +79,19 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         all.push(StatusIssue::warning(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
     Ok(all)
+}
+
+/// Reports the workloads whose roll-out has not continued for a while.
+fn held(workloads: &[Arc<Resource>], now: Millis) -> impl Iterator<Item = StatusIssue> {
+    workloads.iter().filter_map(move |workload| {
+        let clusters =
+            listed(workload.spec["hold"].as_array()?.iter().filter_map(|one| one.as_str()));
+        let since = millis_of(&workload.metadata.changed).filter(|since| since + HELD_MS <= now)?;
+
+        let name = workload.metadata.name.as_str();
+        let text = t!("status-held", workload = name, clusters = clusters, since = local(since));
+        Some(StatusIssue::warning(text).about(Kind::Workload, &name))
+    })
 }
 
 /// Returns the evidence of members that no longer counts, or soon expires. Workloads that require

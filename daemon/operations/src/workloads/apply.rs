@@ -1,6 +1,7 @@
 //! Documents that describe resources. All of them are read before the first change is submitted.
 
 mod notes;
+mod others;
 mod preview;
 mod sources;
 #[cfg(test)]
@@ -18,20 +19,27 @@ use verbund_identity::Precondition;
 use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{Action, Address, Cluster, UserRole, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
-use verbund_model::{Accepted, Command, Document, Hash, NodeId, OrgName, SiteName, UserId};
+use verbund_model::{
+    Accepted, Command, Document, Hash, NodeId, OrgName, SiteName, UserId, WorkloadName,
+};
 use verbund_texts::t;
 
+pub use self::others::PlannedResource;
+pub(super) use self::preview::check_stage;
 pub use self::preview::{Preview, preview, submit};
-pub use self::sources::{FileDocument, in_files, in_text};
+pub use self::sources::{FileDocument, files_at, in_files, in_text};
 use self::versions::outdated;
-use crate::documents::document::{Described, Origin, RequestedChange, named, read};
+use crate::documents::document::{
+    Described, Origin, RequestedChange, faults, leftovers, named, read,
+};
 use crate::documents::{document, yaml};
 use crate::rules;
 use crate::services::catalogue;
 use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
 use crate::services::order::key::OrderKeys;
-use crate::workloads::prepare::ready;
+use crate::workloads::prepare::{Ready, ready};
+use crate::workloads::rollout::{self, FirstStep, Pace};
 use crate::workloads::{database, volumes};
 
 /// Maximum size of a file in bytes. A mistake in one document fails all of them, so larger files
@@ -118,6 +126,8 @@ pub struct How<'a> {
     pub secrets: SecretsAmong,
     /// The reason for not waiting for a maintenance window.
     pub emergency: Option<&'a str>,
+    /// How the caller waits for the workloads afterwards, with [`rollout::follow`].
+    pub pace: Option<Pace>,
 }
 
 /// The result of a document.
@@ -129,6 +139,17 @@ pub struct Applied {
 }
 
 impl Applied {
+    /// Returns the name and the version of a workload that was applied.
+    pub fn workload(&self) -> Option<(WorkloadName, u64)> {
+        match (self.kind, &self.result) {
+            (
+                Kind::Workload,
+                Ok(Accepted::Changed { version } | Accepted::Unchanged { version }),
+            ) => Some((self.name.parse().ok()?, *version)),
+            _ => None,
+        }
+    }
+
     /// Returns what happened to the resource, as a word for programs and as a translated text.
     pub fn word(&self) -> (&'static str, String) {
         match &self.result {
@@ -175,7 +196,7 @@ impl RequestedChanges {
             }
         }
 
-        let present = existing(client, &self.prepared).await?;
+        let present = existing(client, &Vec::from_iter(&self.prepared)).await?;
         let (mut sealed, mut sequences) = (Vec::new(), Vec::with_capacity(self.prepared.len()));
         for (one, present) in self.prepared.iter_mut().zip(&present) {
             // A stale answer may not contain the current version.
@@ -187,6 +208,10 @@ impl RequestedChanges {
                 continue;
             }
             sealed.extend(settle(client, one, how, tell).await?);
+            // A hold may have been written since.
+            let now = now.filter(|now| {
+                !matches!(one.precondition, Some(Precondition::Version(version)) if version != now.metadata.resource_version)
+            });
             sequences.push(sequence(client, one, now, how.emergency).await?);
         }
         let results = send(client, sequences, tell).await?;
@@ -234,11 +259,17 @@ async fn settle(
     let about = one.about();
     let RequestedChange::Workload(described) = &mut one.requested else { return Ok(None) };
 
-    let ready = ready(client, described, &how.secrets).await?;
+    let mut ready = ready(client, described, &how.secrets).await?;
     if let Some(seen) = how.plan {
         one.expect = ready.expected(client, seen).await?;
     }
     ready.notes(how.secrets.plain_secrets).iter().for_each(|note| tell(note));
+
+    if how.pace.is_some_and(|pace| pace.one_by_one)
+        && let Some(version) = hold(client, &mut ready, one.precondition).await?
+    {
+        one.precondition = Some(Precondition::Version(version));
+    }
 
     let (expect, precondition) = (one.expect, one.precondition);
     let first = |bare: Workload| Change {
@@ -253,6 +284,33 @@ async fn settle(
     let sealed = ready.has_sealed().then(|| (**described).clone());
     described.workload = ready.workload;
     Ok(sealed)
+}
+
+/// Prepares a release that begins at one cluster, and returns the version that it replaces. `None`
+/// if it needs no steps. All copies are held while Secrets are sealed, so that none gets them early.
+async fn hold(
+    client: &Client,
+    ready: &mut Ready,
+    precondition: Option<Precondition>,
+) -> Result<Option<u64>, Failure> {
+    let Some(now) = ready.now.as_ref().filter(|_| !ready.is_unchanged()) else { return Ok(None) };
+    let Some(first) = FirstStep::of(client, now, &ready.workload).await? else { return Ok(None) };
+
+    let mut version = match precondition {
+        Some(Precondition::Version(stated)) => stated,
+        _ => ready.version,
+    };
+    if ready.has_new_secrets() {
+        // A document that the log refuses must not leave a hold. Its zone may not exist yet.
+        let mut planned = ready.planned();
+        planned.spec.names.clear();
+        client.plan(&planned).await?;
+
+        version = rollout::set_hold(client, now, first.all, version).await?;
+    }
+
+    ready.workload.spec.hold = first.held;
+    Ok(Some(version))
 }
 
 impl Prepared {
@@ -358,14 +416,18 @@ fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, no
         RequestedChange::Order(..) => {}
         RequestedChange::Commands(_) if matches!(now.kind, Kind::Exception | Kind::Change) => {}
         RequestedChange::Commands(_) => {
-            // The changes that the resource's own document asks for.
-            let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
-            let shown =
-                serde_json::to_value(now).ok().and_then(|shown| prepare_one(shown, origin).ok());
-            if let Some(RequestedChange::Commands(there)) = shown.map(|shown| shown.requested) {
-                commands.retain(|command| !there.contains(command));
-            }
+            let there = commands_of(now);
+            commands.retain(|command| !there.contains(command));
         }
+    }
+}
+
+/// Returns the changes that a resource's own document asks for.
+fn commands_of(resource: &Resource) -> Vec<Command> {
+    let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
+    match prepare_one(serde_json::json!(resource), origin).map(|shown| shown.requested) {
+        Ok(RequestedChange::Commands(commands)) => commands,
+        _ => Vec::new(),
     }
 }
 
@@ -469,44 +531,35 @@ fn prepare(
     Err(if needs_example { failure.and_remedy(&t!("apply-example")) } else { failure })
 }
 
-/// Reads one document. Fails with a translated description of the mistake.
+/// Reads one document. Fails with a translated description of each mistake.
 pub fn prepare_one(document: Value, origin: Origin<'_>) -> Result<Prepared, String> {
-    let mut document = read_document(document)?;
-    document::units::convert(document.kind, &mut document.spec)?;
+    let ResourceDocument { kind, metadata, mut spec, .. } = read_document(document)?;
+    let units = document::units::convert(kind, &mut spec);
 
-    let name = document.metadata.name;
-    let requested = match document::requested(document.kind, &name, &document.spec, origin)? {
-        Some(requested) => requested,
-        None => RequestedChange::Commands(vec![command(
-            document.kind,
-            &name,
-            document.spec,
-            origin.organisation,
-        )?]),
-    };
-    let precondition = document.metadata.resource_version.map(Precondition::Version);
-    Ok(Prepared { kind: document.kind, name, requested, precondition, expect: None })
-}
+    let name = metadata.name;
+    let requested = document::requested(kind, &name, &spec, origin).and_then(|found| match found {
+        Some(requested) => Ok(requested),
+        None => {
+            Ok(RequestedChange::Commands(vec![command(kind, &name, spec, origin.organisation)?]))
+        }
+    });
+    faults::all(units.err().into_iter().chain(requested.as_ref().err().cloned()).collect())?;
 
-/// Returns the workloads among the documents, and the number of other documents.
-pub fn workloads(
-    documents: Vec<FileDocument>,
-    origin: Origin<'_>,
-    tell: &mut (dyn FnMut(&str) + Send),
-) -> Result<(Vec<Described>, usize), Failure> {
-    let prepared = prepare(documents, origin, tell)?;
-    let all = prepared.len();
-    let of = |one: Prepared| {
-        if let RequestedChange::Workload(workload) = one.requested { Some(*workload) } else { None }
-    };
-    let workloads: Vec<Described> = prepared.into_iter().filter_map(of).collect();
-    let others = all - workloads.len();
-    Ok((workloads, others))
+    let precondition = metadata.resource_version.map(Precondition::Version);
+    Ok(Prepared { kind, name, requested: requested?, precondition, expect: None })
 }
 
 /// Parses the outer form of a document.
 fn read_document(document: Value) -> Result<ResourceDocument, String> {
     // Checked first: if this is the wrong file, its other mistakes do not matter.
+    if let Some(field) = leftovers::encrypted(&document).filter(|_| document["sops"].is_object()) {
+        return Err(t!("leftover-sops", object = leftovers::label(&document), field = field));
+    }
+    if document.is_object()
+        && ["apiVersion", "kind", "spec"].iter().all(|field| document[field].is_null())
+    {
+        return Err(t!("document-not-ours"));
+    }
     if let Some(version) = document["apiVersion"].as_str().filter(|version| *version != API_VERSION)
     {
         let is_workload = |kind: &str| kind.eq_ignore_ascii_case(Kind::Workload.as_str());
@@ -518,7 +571,7 @@ fn read_document(document: Value) -> Result<ResourceDocument, String> {
             t!("apply-version", got = version, wanted = API_VERSION)
         });
     }
-    serde_path_to_error::deserialize(document).map_err(|error| document::wrong("", &error))
+    document::read_at("", document)
 }
 
 #[derive(Deserialize)]
@@ -596,7 +649,7 @@ fn command(
 /// Returns the resources as they are before the changes.
 async fn existing(
     client: &Client,
-    prepared: &[Prepared],
+    prepared: &[&Prepared],
 ) -> Result<Vec<Option<Resource>>, Failure> {
     let mut existed = Vec::with_capacity(prepared.len());
     if prepared.len() <= 8 {

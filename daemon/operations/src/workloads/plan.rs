@@ -1,9 +1,12 @@
 //! Plans what applying a workload would do. Each plan has an id with which exactly that plan can be
 //! applied.
 
-use std::collections::BTreeSet;
+mod difference;
 
-use serde_json::Value;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use verbund_agent_core::dry_run::BEING_REMOVED;
 use verbund_agent_core::{Question, ServerDryRun, TriedObject};
 use verbund_api::ProblemKind;
 use verbund_api::wire::CopyFound;
@@ -15,6 +18,7 @@ use verbund_model::{ClusterName, Hash};
 use verbund_rules::Report;
 use verbund_texts::t;
 
+pub use self::difference::{Changed, changed, lines};
 use crate::documents::document;
 use crate::documents::document::Described;
 use crate::rules;
@@ -22,6 +26,9 @@ use crate::workloads::apply::SecretsAmong;
 use crate::workloads::placing;
 use crate::workloads::prepare::ready;
 use crate::workloads::standby::{Check, planned_gaps};
+
+/// How long a cluster may take to remove the namespace of an earlier dry run.
+const REMOVAL: Duration = Duration::from_secs(30);
 
 /// The plan of a workload, with the current state.
 pub struct Planned {
@@ -85,78 +92,6 @@ pub async fn plan_one(
     })
 }
 
-/// A field that would change.
-#[derive(Debug, PartialEq)]
-pub struct Changed {
-    pub field: String,
-    /// `None` if the field is new.
-    pub before: Option<Value>,
-    /// `None` if the field would be removed.
-    pub after: Option<Value>,
-}
-
-impl Changed {
-    /// Returns the change in one line: `+` for a new field, `-` for a removed one, `~` for another
-    /// value.
-    pub fn line(&self) -> String {
-        let cut = |value: &Value| {
-            let text: String = value.to_string().chars().take(60).collect();
-            text
-        };
-        match (&self.before, &self.after) {
-            // A list of all fields would only repeat the new document.
-            (None, Some(_)) if self.field == "spec" => format!("+ {}", t!("plan-new")),
-            (None, Some(after)) => format!("+ {}: {}", self.field, cut(after)),
-            (Some(before), None) => format!("- {}: {}", self.field, cut(before)),
-            (before, after) => {
-                let text = |value: &Option<Value>| value.as_ref().map(cut).unwrap_or_default();
-                format!("~ {}: {} → {}", self.field, text(before), text(after))
-            }
-        }
-    }
-}
-
-/// Returns the fields in which two documents differ. A new document is one difference.
-pub fn changed(before: Option<&Value>, after: &Value) -> Vec<Changed> {
-    let mut all = Vec::new();
-    match before {
-        None => {
-            all.push(Changed { field: "spec".to_owned(), before: None, after: Some(after.clone()) })
-        }
-        Some(before) => compare("spec", before, after, &mut all),
-    }
-    all
-}
-
-fn compare(field: &str, before: &Value, after: &Value, all: &mut Vec<Changed>) {
-    match (before, after) {
-        _ if before == after => {}
-        (Value::Object(old), Value::Object(new)) => {
-            let names: std::collections::BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-            for name in names {
-                sub(&format!("{field}.{name}"), old.get(name), new.get(name), all);
-            }
-        }
-        (Value::Array(old), Value::Array(new)) => {
-            for number in 0..old.len().max(new.len()) {
-                sub(&format!("{field}[{number}]"), old.get(number), new.get(number), all);
-            }
-        }
-        _ => sub_push(field, Some(before), Some(after), all),
-    }
-}
-
-fn sub(field: &str, old: Option<&Value>, new: Option<&Value>, all: &mut Vec<Changed>) {
-    match (old, new) {
-        (Some(old), Some(new)) => compare(field, old, new, all),
-        (old, new) => sub_push(field, old, new, all),
-    }
-}
-
-fn sub_push(field: &str, before: Option<&Value>, after: Option<&Value>, all: &mut Vec<Changed>) {
-    all.push(Changed { field: field.to_owned(), before: before.cloned(), after: after.cloned() });
-}
-
 /// The answer of one cluster.
 pub type Tried = CopyFound<TriedObject>;
 
@@ -186,9 +121,18 @@ pub(crate) async fn try_at(
     cluster: &ClusterName,
 ) -> Result<Vec<Tried>, Failure> {
     let asked = ServerDryRun { cluster: cluster.clone(), workload: workload.clone() };
-    let answers =
-        client.ask_agents::<TriedObject>(&Question::DryRun(Box::new(asked)), Some(cluster)).await?;
-    Ok(answers.map_err(|error| failure(error, cluster))?.copies)
+    let (question, began) = (Question::DryRun(Box::new(asked)), tokio::time::Instant::now());
+
+    loop {
+        let answers = client.ask_agents::<TriedObject>(&question, Some(cluster)).await?;
+        let copies = answers.map_err(|error| failure(error, cluster))?.copies;
+
+        let mut failed = copies.iter().filter_map(|copy| copy.failed.as_ref());
+        if !failed.any(|one| one.detail.contains(BEING_REMOVED)) || began.elapsed() > REMOVAL {
+            return Ok(copies);
+        }
+        tokio::time::sleep(super::query::AGAIN).await;
+    }
 }
 
 fn failure(error: verbund_client::ApiError, cluster: &ClusterName) -> Failure {
@@ -196,24 +140,4 @@ fn failure(error: verbund_client::ApiError, cluster: &ClusterName) -> Failure {
         return Failure::new(t!("plan-server-older"));
     }
     error.failure(t!("plan-server-tried", cluster = cluster.to_string()))
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn shows_added_removed_and_changed_fields() {
-        let (a, b) = (
-            json!({ "x": 1, "y": [1, 2], "same": {} }),
-            json!({ "x": 2, "y": [1], "z": true, "same": {} }),
-        );
-        let lines: Vec<String> = changed(Some(&a), &b).iter().map(Changed::line).collect();
-        assert_eq!(lines, ["~ spec.x: 1 → 2", "- spec.y[1]: 2", "+ spec.z: true"]);
-        assert!(changed(Some(&a), &a).is_empty());
-        let new: Vec<String> = changed(None, &a).iter().map(Changed::line).collect();
-        assert_eq!(new, ["+ new"]);
-    }
 }

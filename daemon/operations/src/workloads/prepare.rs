@@ -15,7 +15,7 @@ use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
 use verbund_machine::planner::Rule;
-use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload};
+use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload, WorkloadSpec};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
@@ -50,6 +50,8 @@ pub struct Ready {
     pub workload: Workload,
     /// The workload as it exists now.
     pub now: Option<Workload>,
+    /// Its version, or 0.
+    pub(super) version: u64,
     /// Names of the Secrets among the manifests.
     pub secrets: Vec<String>,
     /// Digest of what a plan binds besides the placement.
@@ -78,11 +80,9 @@ pub async fn ready(
     how: &SecretsAmong,
 ) -> Result<Ready, Failure> {
     let name = described.workload.name.clone();
-    let now = client
-        .get(Kind::Workload, name.as_str())
-        .await?
-        .map(|read| from_resource(&read.value))
-        .transpose()?;
+    let read = client.get(Kind::Workload, name.as_str()).await?.map(|read| read.value);
+    let now = read.as_ref().map(from_resource).transpose()?;
+    let version = read.map_or(0, |read| read.metadata.resource_version);
 
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
@@ -160,7 +160,7 @@ pub async fn ready(
         Keep::InSecrets
     };
     keep(&mut workload, &volatile, now.as_ref(), scope);
-    Ok(Ready { workload, now, secrets: names, bound, parts, kept })
+    Ok(Ready { workload, now, version, secrets: names, bound, parts, kept })
 }
 
 /// The CA of a workload's database.
@@ -265,8 +265,8 @@ fn keep(
     };
 
     let whole = with(true);
-    *workload =
-        if scope == Keep::AllIfUnchanged && whole.spec == now.spec { whole } else { with(false) };
+    let is_same = whole.spec == WorkloadSpec { hold: whole.spec.hold.clone(), ..now.spec.clone() };
+    *workload = if scope == Keep::AllIfUnchanged && is_same { whole } else { with(false) };
 }
 
 impl Ready {
@@ -325,6 +325,15 @@ impl Ready {
         }
     }
 
+    pub(super) fn is_unchanged(&self) -> bool {
+        self.now.as_ref() == Some(&self.workload) && !self.has_new_secrets()
+    }
+
+    /// Returns true unless its Secrets are known to be sealed with these values.
+    pub(super) fn has_new_secrets(&self) -> bool {
+        self.parts.iter().any(|part| !part.same)
+    }
+
     /// Returns the id of a plan. It covers the placement and the manifests.
     pub fn plan_id(&self, dry: &DryRun) -> Hash {
         let all = [b"verbund.plan.v2".as_slice(), &dry.hash.0, &self.bound.0].concat();
@@ -335,7 +344,7 @@ impl Ready {
     /// the id `seen`. Returns `None` if nothing would change. Fails if the plan has changed since.
     /// Also accepts an id of earlier releases, which covers only the placement.
     pub async fn expected(&self, client: &Client, seen: Hash) -> Result<Option<Hash>, Failure> {
-        if self.now.as_ref() == Some(&self.workload) && self.parts.iter().all(|part| part.same) {
+        if self.is_unchanged() {
             return Ok(None);
         }
         let dry = client.plan(&self.planned()).await?.value;

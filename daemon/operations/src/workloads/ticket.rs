@@ -3,6 +3,7 @@
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_model::catalogue::Order;
+use verbund_model::resource::Coverage;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, TicketName, WorkloadName};
 use verbund_texts::t;
@@ -11,9 +12,16 @@ use crate::cache::lists::Lists as _;
 use crate::changes::change;
 
 #[must_use]
-pub fn open_change(name: TicketName, workload: WorkloadName, description: String) -> Change {
+pub fn open_change(
+    name: TicketName,
+    workload: WorkloadName,
+    description: String,
+    covers: Coverage,
+) -> Change {
     let about = t!("about-open-change", name = name.as_str());
-    change(about, Command::OpenChange { name, workload, description })
+    // Without the field, federations with an earlier log format accept it, too.
+    let covers = Some(covers).filter(|covers| !covers.is_default());
+    change(about, Command::OpenChange { name, workload, description, covers })
 }
 
 #[must_use]

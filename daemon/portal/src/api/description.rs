@@ -7,12 +7,14 @@ use verbund_api::description::{Description, Operation, finish};
 use verbund_api::{ProblemDocument, ProblemKind as P};
 use verbund_model::catalogue::OrderName;
 use verbund_model::{CatalogueName, TicketName};
+use verbund_operations::members::job::{NewSignIn, SignedIn};
 
 use super::lists::CSV;
 use super::wire::{
     CloseQuery, ListQuery, NewMessage, NewOrder, NewTicket, Order, OrderPatch, Page, PlaceQuery,
     Provided, Reason, Service, Statement, StepQuery, Ticket, Usage,
 };
+use crate::sign_in::jobs;
 
 pub static DOCUMENT: LazyLock<Value> = LazyLock::new(document);
 
@@ -190,6 +192,14 @@ fn describe(to: &mut Description) {
         .answers::<Ticket>(200, "The incident with its messages.", INDEX)
         .end();
 
+    let summary = "Gives a job's own key the role softwarebetreiber, until its token ends.";
+    writing(to.post(jobs::PATH, "signIn", "jobs", summary))
+        .body::<NewSignIn>()
+        .answers::<SignedIn>(201, "The key has signed in.", &[])
+        .answers::<SignedIn>(200, "The key has signed in with this token before.", &[])
+        .more("Needs a token. It gets one key, for at most an hour, and then opens no other route.")
+        .end();
+
     to.get("/v1/openapi.json", "getDescription", "catalogue", "Returns this description.")
         .problems(READING)
         .answers_as((200, "The description."), "application/json", json!({"type": "object"}), &[])
@@ -215,6 +225,7 @@ fn document() -> Value {
         {"name": "providing", "description": "The steps of a provider."},
         {"name": "statements", "description": "Usage, costs and availability."},
         {"name": "tickets", "description": "Incidents and changes."},
+        {"name": "jobs", "description": "The sign-in of a pipeline's job."},
     ]);
 
     let items = document["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use http::StatusCode;
 use verbund_client::failure::Failure;
 use verbund_model::catalogue::{IncidentMessage, Order, OrderName};
+use verbund_model::resource::Coverage;
 use verbund_model::resource::{SignIn, UserRole};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{OrgName, TicketName};
@@ -145,7 +146,7 @@ pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
             let reporter = ticket::Reporter::Of(call.caller.organisation.clone());
             ticket::open_incident(client, name.clone(), workload, text, reporter).await?
         }
-        _ => ticket::open_change(name.clone(), workload, text),
+        _ => ticket::open_change(name.clone(), workload, text, Coverage::Failovers),
     };
     call.writer().await?.write_if(opening).await?;
     show(&call, kind, &name, StatusCode::CREATED).await

@@ -11,10 +11,10 @@ use reqwest::Url;
 use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Millis;
-use verbund_operations::web::WebClient;
+use verbund_operations::web::{WebClient, safe_url};
 use verbund_texts::t;
 
-use crate::config::{EventConfig, PortalConfig, UpdateMethod, safe_url};
+use crate::config::{EventConfig, PortalConfig, UpdateMethod};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Maximum size of an answer from which a reference is read, in bytes.

@@ -7,14 +7,16 @@ use std::time::{Duration, Instant};
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use parking_lot::Mutex;
+use serde_json::Value;
 use verbund_client::failure::Failure;
-use verbund_model::UserId;
+use verbund_model::{Hash, UserId};
 use verbund_operations::cache::mirror::Mirror;
 use verbund_operations::members::sign_in::{Borrower, Grant};
+use verbund_operations::web::{has_audience, unchecked_claims};
 use verbund_texts::{listed, t};
 
 use super::lendable;
-use super::provider::{Claims, refused, unchecked_claims};
+use super::provider::{Claims, refused};
 use crate::Portal;
 use crate::gate::Caller;
 
@@ -25,6 +27,9 @@ const KEPT: Duration = Duration::from_secs(30 * 60);
 pub struct Borrowed {
     pub borrower: Arc<Borrower>,
     pub grant: Grant,
+    /// Identifies the token.
+    pub token: Hash,
+    pub claims: Value,
 }
 
 /// A program with one grant. Its tokens may have different ones, which must not replace each other.
@@ -89,12 +94,8 @@ pub async fn identify(
         });
     let of_issuer: Vec<_> = of_issuer.collect();
 
-    let is_stated = |wanted: &String| {
-        stated["aud"] == *wanted
-            || stated["aud"].as_array().is_some_and(|all| all.iter().any(|one| one == wanted))
-    };
     let Some((caller, sign_in, audience)) =
-        of_issuer.iter().find(|(.., audience)| is_stated(audience))
+        of_issuer.iter().find(|(.., audience)| has_audience(&stated, audience))
     else {
         return Err(refused(match of_issuer.len() {
             0 => t!("sign-in-token-issuer"),
@@ -110,5 +111,9 @@ pub async fn identify(
     let grant = lendable(portal, caller, &sign_in.grant(&subject, &claims)?)?;
     let borrower =
         sign_in.programs.of((subject, grant.clone()), &caller.name, &claims, &portal.mirror)?;
-    Ok((Arc::clone(caller), Borrowed { borrower, grant }))
+
+    // Without the signature, because anybody can turn one of ECDSA into another valid one.
+    let signed = token.rsplit_once('.').map_or(token, |(signed, _)| signed);
+    let token = verbund_identity::sha256(signed.as_bytes());
+    Ok((Arc::clone(caller), Borrowed { borrower, grant, token, claims: claims.all }))
 }

@@ -5,7 +5,6 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use data_encoding::BASE64URL_NOPAD;
 use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
 use openidconnect::core::{
@@ -23,10 +22,10 @@ use serde_json::Value;
 use tokio::sync::Mutex;
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
-use verbund_operations::web::WebClient;
+use verbund_operations::web::{MAX_TOKEN, WebClient, safe_url, unchecked_claims};
 use verbund_texts::t;
 
-use crate::config::{PortalConfig, SignInConfig, safe_url};
+use crate::config::{PortalConfig, SignInConfig};
 
 const ALGORITHMS: [Algorithm; 4] = [
     Algorithm::RsaSsaPkcs1V15Sha256,
@@ -34,8 +33,7 @@ const ALGORITHMS: [Algorithm; 4] = [
     Algorithm::EcdsaP256Sha256,
     Algorithm::EcdsaP384Sha384,
 ];
-/// Bytes of a token, and of an answer of the provider.
-const MAX_TOKEN: usize = 16 * 1024;
+/// Bytes of an answer of the provider.
 const MAX_ANSWER: usize = 1 << 20;
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Seconds by which the provider's clock may be ahead.
@@ -365,15 +363,6 @@ impl IdentityProvider {
                 .into(),
         )
     }
-}
-
-/// Returns the claims of a token without any check. `None` if it is no JWT, or too large.
-#[must_use]
-pub fn unchecked_claims(token: &str) -> Option<Value> {
-    let [_, claims, _] = token.split('.').collect::<Vec<_>>()[..] else { return None };
-    let json =
-        BASE64URL_NOPAD.decode(claims.as_bytes()).ok().filter(|_| token.len() <= MAX_TOKEN)?;
-    serde_json::from_slice(&json).ok().filter(Value::is_object)
 }
 
 pub fn refused(reason: String) -> Failure {

@@ -12,6 +12,9 @@ use verbund_operations::members::sign_in::Grant;
 use verbund_texts::{listed, t};
 use verbund_view::orders::value as text;
 
+/// The claims of a GitLab job that never pass to another project or group.
+const GITLAB_IDS: [&str; 2] = ["project_id", "namespace_id"];
+
 #[derive(Clone, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Rule {
@@ -63,6 +66,10 @@ fn claim<'a>(claims: &'a Value, name: &str) -> &'a Value {
     claims.get(name).unwrap_or_else(|| name.split('.').fold(claims, |value, part| &value[part]))
 }
 
+pub fn is_of_gitlab(claims: &Value) -> bool {
+    !claims[GITLAB_IDS[0]].is_null()
+}
+
 /// Adds up what the matching rules give. `None` if there is none.
 pub fn grant(rules: &[Rule], claims: &Value) -> Option<Grant> {
     // Some providers send numbers and booleans as texts.
@@ -72,7 +79,13 @@ pub fn grant(rules: &[Rule], claims: &Value) -> Option<Grant> {
         values.iter().any(|one| !one.is_null() && text(one) == text(wanted))
     };
 
-    let mut matching = rules.iter().filter(|rule| rule.claims.iter().all(has)).peekable();
+    // Any project of a shared GitLab gets a token for our audience, and paths can pass to others.
+    let is_bound = |rule: &&Rule| {
+        !is_of_gitlab(claims) || GITLAB_IDS.iter().any(|id| rule.claims.contains_key(*id))
+    };
+
+    let matching = rules.iter().filter(is_bound).filter(|rule| rule.claims.iter().all(has));
+    let mut matching = matching.peekable();
     matching.peek()?;
     Some(matching.fold(Grant::default(), |mut grant, rule| {
         grant.roles.extend(&rule.roles);
@@ -119,6 +132,15 @@ mod tests {
         );
         assert_eq!(roles(json!({"groups": "/einkauf/extern", "email_verified": true})), None);
         assert_eq!(roles(json!({})), None);
+    }
+
+    #[test]
+    fn job_of_gitlab_matches_only_by_an_id() {
+        let job = json!({"project_id": "4711", "project_path": "kfz/betrieb", "ref": "main"});
+        let matches = |claims: Value| grant(&rules(json!([{"claims": claims}])), &job).is_some();
+
+        assert!(matches(json!({"project_id": 4711, "ref": "main"})));
+        assert!(!matches(json!({"project_path": "kfz/betrieb", "ref": "main"})));
     }
 
     #[test]

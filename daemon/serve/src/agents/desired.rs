@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use verbund_agent_core::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
-    Measuring, SealedCopy,
+    Measuring, Release, SealedCopy,
 };
 use verbund_lease::Terms;
 use verbund_machine::{DATABASE_CHECKS, Held, State};
@@ -50,6 +50,7 @@ impl Copies {
                     sealed_manifests,
                     opening,
                 ),
+                release: Some(release(state, &workload, &copy)),
                 ..wanted(&workload, &copy)
             };
             workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
@@ -149,7 +150,7 @@ fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
     let same = |a: &Arc<[DesiredSecret]>, b: &Arc<[DesiredSecret]>| Arc::ptr_eq(a, b) || a == b;
     (a.epoch, a.role, &a.mode, a.generation, a.stop_budget)
         == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
-        && (&a.database, &a.data) == (&b.database, &b.data)
+        && (&a.database, &a.data, a.release) == (&b.database, &b.data, b.release)
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
 }
@@ -164,6 +165,17 @@ fn database(state: &State, workload: &Workload) -> Option<DesiredDatabase> {
         standby_has_lease: lease.is_some_and(|lease| lease.value.open),
     });
     Some(DesiredDatabase { measuring, ..database })
+}
+
+fn release(state: &State, workload: &Held<Workload>, copy: &PlacedCopy) -> Release {
+    let Workload { name, spec, .. } = &workload.value;
+    let secrets = spec.sealed().filter_map(|secret| state.secret(&(name.clone(), secret.clone())));
+
+    Release {
+        version: secrets.map(|secret| secret.version).fold(workload.version, u64::max),
+        // A copy that became active later has no earlier version.
+        is_held: spec.hold.contains(&copy.cluster) && copy.since < workload.changed,
+    }
 }
 
 /// Returns the copy, still without its manifests.
@@ -187,6 +199,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         sealed_manifests: Arc::new([]),
         database: None,
         data: None,
+        release: None,
         amounts: spec.requirements.amounts.clone(),
     }
 }
@@ -216,6 +229,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         sealed_manifests: Arc::new([]),
         database: None,
         data: None,
+        release: None,
         amounts: Amounts::default(),
     })
 }

@@ -29,6 +29,7 @@ document-field-metadata-name = Name des Fachverfahrens, im Verbund eindeutig. Se
 document-field-organisation = Organisation, die das Fachverfahren betreibt.
 document-field-customer = Organisation, deren Daten das Fachverfahren verarbeitet, wenn es eine andere ist. Sie muss einwilligen.
 document-field-failover = Wer entscheidet, wenn der Standort des Fachverfahrens ausgefallen ist: niemand (`automatic`), ein Mensch, den eine Störung fragt (`ask`), oder ein Mensch von sich aus (`manual`). `within-rpo` wirkt wie `automatic`, wenn der Verlust nachweislich innerhalb von `rpo` liegt, und sonst wie `ask`.
+document-field-hold = Cluster, deren laufende Kopien [ihre Version behalten](pipelines.md#cluster-selbst-zurückhalten). Nur für ein paralleles Fachverfahren.
 document-field-maintenance = Wann geplante Umzüge stattfinden dürfen.
 document-field-maintenance-windows = Geplante Umzüge finden nur in diesen Wartungsfenstern statt. Ohne Angabe: jederzeit.
 document-field-maintenance-windows-days = Tage, an denen das Fenster beginnt; mindestens einer.

@@ -542,7 +542,7 @@ help-update-org = Name, Kontakt oder Rollen einer Organisation ändern
 help-update-site = Land eines Standorts ändern
 help-update-workload = Andere Organisation für ein Fachverfahren vorschlagen, dessen Eigentümer ausgeschlossen wurde
 help-more = Optionen aller Befehle: verbund --help
-help-accept-data-loss = data-loss: Das Fachverfahren darf letzte Schreibvorgänge verlieren, weil seine alte Kopie noch läuft oder seinem Standby Zeilen, Dateien oder Secrets fehlen. Bei einer Bestellung: Ihre aufbewahrten Daten werden sofort gelöscht.
+help-accept-data-loss = data-loss: Das Fachverfahren darf letzte Schreibvorgänge verlieren, weil seine alte Kopie noch läuft oder seinem Standby Zeilen, Dateien oder Secrets fehlen. Bei einer Bestellung: Ihre aufbewahrten Daten werden sofort gelöscht. Mit --prune: Volumes werden gelöscht.
 help-accept-quorum-loss = quorum-loss: Fortfahren, obwohl der Verbund damit sein Quorum verliert.
 help-accept-empty-volumes = empty-volumes: Das Fachverfahren startet ohne den Inhalt seiner Volumes.
 help-accept-running-node = running-node: Den Knoten ersetzen, obwohl er noch antwortet.
@@ -602,3 +602,8 @@ help-example =
         stopBudget: 5s              # Zeit zum Stoppen
         rto: 1m                     # längster Ausfall
 help-describe_watch = Weiterlaufen und Änderungen zeigen; bei einem Fachverfahren, bis es läuft und keine Kopie mehr stoppt.
+help-apply_wait = Warten, bis diese Version in jeder aktiven Kopie bereit ist, je Schritt höchstens so lange, etwa --wait=20m (Standard: 10m).
+help-apply_one-by-one = Einen Cluster nach dem anderen aktualisieren und beim ersten anhalten, der nicht bereit wird. Schließt --wait ein.
+help-apply_prune = Danach die Fachverfahren der eigenen Organisation löschen, die passen und nicht in den Dateien stehen, etwa 'kfz-test-*'; mehrfach möglich.
+help-plan_prune = Auch die Fachverfahren nennen, die „apply --prune“ löschen würde; mehrfach möglich.
+help-create-change_covers = Was der Change erlaubt: automatische Umzüge oder Releases durch Jobs einer Pipeline (Standard: failovers).

@@ -29,6 +29,7 @@ document-field-metadata-name = Name of the workload, unique in the federation. I
 document-field-organisation = Organisation that runs the workload.
 document-field-customer = Organisation whose data the workload processes, if it is another one. It must give its consent.
 document-field-failover = Who decides when the workload's site is lost: nobody (`automatic`), a person whom an incident asks (`ask`), or a person without being asked (`manual`). `within-rpo` acts like `automatic` if the proven loss is within `rpo`, and otherwise like `ask`.
+document-field-hold = Clusters whose running copies [keep their version](pipelines.md#hold-clusters-yourself). Only for a parallel workload.
 document-field-maintenance = When planned moves may happen.
 document-field-maintenance-windows = Planned moves happen only in these windows. Without any: at any time.
 document-field-maintenance-windows-days = Days on which the window begins; at least one.

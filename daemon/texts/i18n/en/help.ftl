@@ -542,7 +542,7 @@ help-update-org = Change the name, contact or roles of an organisation
 help-update-site = Change the Land of a site
 help-update-workload = Propose another organisation for a workload whose owner was excluded
 help-more = Options of every command: verbund --help
-help-accept-data-loss = data-loss: the workload may lose recent writes, because its old copy still runs or its standby lacks rows, files or Secrets. For an order: its retained data is deleted now.
+help-accept-data-loss = data-loss: the workload may lose recent writes, because its old copy still runs or its standby lacks rows, files or Secrets. For an order: its retained data is deleted now. With --prune: volumes are deleted.
 help-accept-quorum-loss = quorum-loss: continue although the federation loses its quorum.
 help-accept-empty-volumes = empty-volumes: the workload starts without the content of its volumes.
 help-accept-running-node = running-node: replace the node although it still answers.
@@ -602,3 +602,8 @@ help-example =
         stopBudget: 5s              # time to stop
         rto: 1m                     # longest outage
 help-describe_watch = Keep running and show changes; for a workload, until it runs and no copy is still stopping.
+help-apply_wait = Wait until this version is ready at each active copy, at most this long for each step, as in --wait=20m (default: 10m).
+help-apply_one-by-one = Update one cluster after the other, and stop at the first that does not become ready. Implies --wait.
+help-apply_prune = Afterwards, delete your organisation's workloads that match and are not in the files, such as 'kfz-test-*'; can be repeated.
+help-plan_prune = Also list the workloads that "apply --prune" would delete; can be repeated.
+help-create-change_covers = What the change allows: automatic moves, or releases by jobs of a pipeline (default: failovers).

@@ -3,25 +3,29 @@
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::Args;
-use serde_json::json;
+use serde_json::{Value, json};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, read_all, say};
 use verbund_model::resource::{Cluster, CopyRole, Placement, Waiting};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, OrgName, WorkloadName};
-use verbund_operations::action::Loss;
+use verbund_model::{Accepted, ClusterName, OrgName, WorkloadName};
+use verbund_operations::action::{self, Loss, Risk as _, SubmitError};
 use verbund_operations::documents::document::Origin;
+use verbund_operations::documents::duration::Span;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::apply::{
     self, Applied, FileDocument, How, RequestedChanges, in_files,
 };
 use verbund_operations::workloads::placing;
+use verbund_operations::workloads::prune::{self, Surplus};
+use verbund_operations::workloads::rollout::{self, Pace, Step};
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_texts::t;
-use verbund_view::Table;
+use verbund_view::{Table, clean_line};
 
 use super::moves::Urgency;
 use super::plan::Plan;
@@ -29,6 +33,10 @@ use super::volumes;
 use super::workload::Render;
 use crate::app::App;
 use crate::cli::losses;
+use crate::output::{Format, print};
+
+/// The time limit of `--wait`, which is also the default deadline of a Deployment.
+const WAIT: Duration = Duration::from_secs(10 * 60);
 
 /// Files with documents, and folders of them.
 #[derive(Args, Clone)]
@@ -81,45 +89,134 @@ pub struct Apply {
     pub secrets: SecretsAmong,
     #[command(flatten)]
     pub urgency: Urgency,
-    #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::EmptyVolumes]))]
+    #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::EmptyVolumes, Loss::DataLoss]))]
     pub accept: Vec<Loss>,
+    #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, conflicts_with = "dry_run")]
+    pub wait: Option<Option<Span>>,
+    #[arg(long, conflicts_with_all = ["plan", "dry_run"])]
+    pub one_by_one: bool,
+    #[command(flatten)]
+    pub prune: Prune,
+}
+
+/// The workloads to delete if they are not in the files.
+#[derive(Args, Clone)]
+#[group(skip)]
+pub struct Prune {
+    #[arg(long = "prune", value_name = "PATTERN", value_parser = prune::pattern)]
+    pub patterns: Vec<String>,
+}
+
+impl Apply {
+    fn pace(&self) -> Option<Pace> {
+        let limit = self.wait.flatten().map_or(WAIT, |span| span.0);
+        (self.wait.is_some() || self.one_by_one)
+            .then_some(Pace { limit, one_by_one: self.one_by_one })
+    }
 }
 
 pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     if apply.dry_run {
-        let Apply { files, organisation, secrets, .. } = apply;
-        let plan =
-            Plan { of: Render { files, organisation }, secrets, server: false, render: false };
+        let Apply { files, organisation, secrets, prune, .. } = apply;
+        let of = Render { files, organisation };
+        let plan = Plan { of, secrets, prune, server: false, render: false };
         return super::plan::run(app, plan).await;
     }
 
-    let documents = in_files(&apply.files.files, apply.files.recursive)?;
-    let clusters = clusters(app, &documents).await?;
-    let origin = Origin {
-        directory: Path::new("."),
-        organisation: apply.organisation.as_ref(),
-        clusters: &clusters,
-    };
-    let requested = RequestedChanges::read(documents, origin, &mut say)?;
+    let requested = read(app, &apply.files, apply.organisation.as_ref()).await?;
     let workloads = requested.workloads().count();
     if apply.plan.is_some() && workloads != 1 {
         return Err(Failure::usage(t!("apply-plan-one", found = workloads)));
     }
 
     let client = app.client()?;
-    let emergency = apply.urgency.emergency();
-    let how =
-        How { plan: apply.plan, secrets: apply.secrets.how(), emergency: emergency.as_deref() };
+    let surplus = prune::preview(&client, &apply.prune.patterns, &requested).await?;
+    action::check(&surplus, &apply.accept).map_err(keeps_volumes)?;
+
+    let (emergency, pace) = (apply.urgency.emergency(), apply.pace());
+    let how = How {
+        plan: apply.plan,
+        secrets: apply.secrets.how(),
+        emergency: emergency.as_deref(),
+        pace,
+    };
     let preview = apply::preview(&client, requested, how, &apply.accept).await?;
+    preview.notes.iter().for_each(|note| say(note));
     let accepted = [apply.accept.clone(), volumes::ask_each(app, &preview.risks)?].concat();
     let all = apply::submit(&client, preview, &accepted, &mut say).await?;
 
-    let is_applied = |one: &&Applied| one.kind == Kind::Workload && one.result.is_ok();
-    let applied = all.iter().filter(is_applied).filter_map(|one| one.name.parse().ok()).collect();
-    let exit = report(app, all)?;
-    say_unplaced(&client, &applied).await;
-    unfit_standbys(&client, applied).await.iter().for_each(|text| say(text));
-    Ok(exit)
+    let applied: Vec<_> = all.iter().filter_map(Applied::workload).collect();
+    let mut report = Report::new(app);
+    report.add(
+        all.into_iter()
+            .map(|one| (format!("{}/{}", one.kind.plural(), one.name), one.word(), one.result)),
+    )?;
+
+    let names = applied.iter().map(|(name, _)| name.clone()).collect();
+    say_unplaced(&client, &names).await;
+    unfit_standbys(&client, names).await.iter().for_each(|text| say(text));
+
+    if let Some(pace) = pace {
+        follow(&client, &applied, pace, &mut report).await;
+    }
+    if report.exit == Exit::Ok && !surplus.is_empty() {
+        let results = prune::submit(&client, &surplus, &accepted).await.map_err(keeps_volumes)?;
+        report.add(surplus.iter().zip(results).map(|(one, result)| {
+            let word = if result.is_ok() {
+                ("deleted", t!("prune-deleted"))
+            } else {
+                ("failed", t!("apply-failed"))
+            };
+            (format!("{}/{}", Kind::Workload.plural(), one.name), word, result)
+        }))?;
+    }
+    report.end()
+}
+
+/// Reads the documents in files, and renders their charts.
+pub async fn read(
+    app: &App,
+    files: &Files,
+    organisation: Option<&OrgName>,
+) -> Result<RequestedChanges, Failure> {
+    let documents = in_files(&files.files, files.recursive)?;
+    let clusters = clusters(app, &documents).await?;
+    let origin = Origin { directory: Path::new("."), organisation, clusters: &clusters };
+    RequestedChanges::read(documents, origin, &mut say)
+}
+
+fn keeps_volumes(error: SubmitError<Surplus>) -> Failure {
+    error.explain(|surplus| Failure::usage(surplus.text()).remedy(t!("prune-volumes-remedy")))
+}
+
+/// Waits for each workload in turn. After a failure, no further cluster gets a new version.
+async fn follow(
+    client: &Client,
+    applied: &[(WorkloadName, u64)],
+    pace: Pace,
+    report: &mut Report<'_>,
+) {
+    for (name, version) in applied {
+        if !matches!(report.exit, Exit::Ok | Exit::Waiting) {
+            say(&t!("rollout-not-followed", workload = name.as_str()));
+            continue;
+        }
+
+        let mut show = |cluster: &ClusterName, step: &Step| {
+            let text = match step {
+                Step::Waits { reason } => reason.clone(),
+                Step::Failed { reason } => t!("phase-failed", reason = reason.as_str()),
+                Step::Ready { after } => t!("rollout-ready", seconds = after.as_secs()),
+                Step::Held => t!("rollout-held"),
+                Step::Lost => t!("rollout-lost"),
+            };
+            say(&format!("  {name}  {cluster}  {}", clean_line(&text)));
+        };
+        if let Err(failure) = rollout::follow(client, name, *version, pace, &mut show).await {
+            say(&verbund_view::clean_text(&failure.to_string()));
+            report.exit = worse(report.exit, failure.exit());
+        }
+    }
 }
 
 /// Names the workloads for which a cluster is missing. Reads once, however many were applied.
@@ -155,37 +252,54 @@ pub async fn clusters(app: &App, documents: &[FileDocument]) -> Result<Vec<Clust
     read_all(&client, Kind::Cluster).await
 }
 
-fn report(app: &App, all: Vec<Applied>) -> Result<Exit, Failure> {
-    let mut exit = Exit::Ok;
-    let (mut table, mut values) = (Table::plain(), Vec::new());
+/// The results of the command. People see each at once, and programs get one list at the end.
+struct Report<'a> {
+    app: &'a App,
+    exit: Exit,
+    values: Vec<Value>,
+}
 
-    for one in all {
-        let name = format!("{}/{}", one.kind.plural(), one.name);
-        let ((key, word), result) = (one.word(), one.result);
-        match &result {
-            Ok(Accepted::Waiting { subject, have, need }) => {
-                let command = format!("verbund approve {subject}");
-                say(&t!(
-                    "done-waiting",
-                    about = name.as_str(),
-                    have = *have,
-                    need = *need,
-                    command = command
-                ));
-                exit = worse(exit, Exit::Waiting);
-            }
-            Ok(_) => {}
-            Err(failure) => {
-                failure.report();
-                exit = worse(exit, failure.exit());
-            }
-        }
-        values.push(json!({ "resource": name, "result": key, "outcome": result.ok() }));
-        table.row(vec![name, word]);
+/// A resource, what happened to it as a word for programs and for people, and the log's answer.
+type Row = (String, (&'static str, String), Result<Accepted, Failure>);
+
+impl<'a> Report<'a> {
+    const fn new(app: &'a App) -> Self {
+        Self { app, exit: Exit::Ok, values: Vec::new() }
     }
 
-    app.output.value(&values, || table.render())?;
-    Ok(exit)
+    fn add(&mut self, rows: impl Iterator<Item = Row>) -> Result<(), Failure> {
+        let mut table = Table::plain();
+
+        for (name, (key, word), result) in rows {
+            match &result {
+                Ok(Accepted::Waiting { subject, have, need }) => {
+                    let command = format!("verbund approve {subject}");
+                    say(&t!(
+                        "done-waiting",
+                        about = name.as_str(),
+                        have = *have,
+                        need = *need,
+                        command = command
+                    ));
+                    self.exit = worse(self.exit, Exit::Waiting);
+                }
+                Ok(_) => {}
+                Err(failure) => {
+                    failure.report();
+                    self.exit = worse(self.exit, failure.exit());
+                }
+            }
+            self.values.push(json!({ "resource": name, "result": key, "outcome": result.ok() }));
+            table.row(vec![name, word]);
+        }
+
+        if self.app.output.format() == Format::Table { print(&table.render()) } else { Ok(()) }
+    }
+
+    fn end(self) -> Result<Exit, Failure> {
+        self.app.output.value(&self.values, String::new)?;
+        Ok(self.exit)
+    }
 }
 
 /// Returns the more serious exit code: an unknown outcome before a failure, and a failure before

@@ -1,9 +1,7 @@
-//! `verbund plan`: shows what `verbund apply` would do with workloads, and prints the id with which
+//! `verbund plan`: shows what `verbund apply` would do. For a workload, it prints the id with which
 //! exactly this plan can be applied.
 
 mod server;
-
-use std::path::Path;
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -14,21 +12,19 @@ use verbund_client::say;
 use verbund_machine::DryRun;
 use verbund_machine::planner::Lack;
 use verbund_model::resource::Waiting;
-use verbund_operations::documents::document::Origin;
-use verbund_operations::workloads::plan::{Planned, plan_one};
+use verbund_model::view::Kind;
+use verbund_operations::action::Risk as _;
+use verbund_operations::workloads::plan::{Changed, Planned, lines, plan_one};
 use verbund_operations::workloads::volumes::MissingVolumes;
-use verbund_operations::workloads::{apply, placing};
+use verbund_operations::workloads::{placing, prune};
 use verbund_texts::t;
 use verbund_view::placements::difference;
 use verbund_view::{Paint, Tone, clean_line, rules};
 
-use super::apply::SecretsAmong;
+use super::apply::{Prune, SecretsAmong};
 use super::workload::{Render, WorkloadCommand};
 use crate::app::App;
 use crate::output::print;
-
-/// Maximum number of changed fields in the output. The others are only counted.
-const SHOWN: usize = 40;
 
 /// `plan`
 #[derive(Args, Clone)]
@@ -37,9 +33,11 @@ pub struct Plan {
     pub of: Render,
     #[command(flatten)]
     pub secrets: SecretsAmong,
+    #[command(flatten)]
+    pub prune: Prune,
     #[arg(long)]
     pub server: bool,
-    #[arg(long, conflicts_with_all = ["server", "plain_secrets", "renew_secrets"])]
+    #[arg(long, conflicts_with_all = ["server", "plain_secrets", "renew_secrets", "patterns"])]
     pub render: bool,
 }
 
@@ -48,44 +46,60 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         return super::workload::run(app, WorkloadCommand::Render(plan.of)).await;
     }
 
-    let documents = apply::in_files(&plan.of.files.files, plan.of.files.recursive)?;
-    let clusters = super::apply::clusters(app, &documents).await?;
-    let origin = Origin {
-        directory: Path::new("."),
-        organisation: plan.of.organisation.as_ref(),
-        clusters: &clusters,
-    };
-    let (workloads, others) = apply::workloads(documents, origin, &mut say)?;
-
-    if others > 0 {
-        say(&t!("plan-others", count = others));
-    }
-    if workloads.is_empty() {
-        return Err(Failure::usage(t!("plan-nothing")));
-    }
-
+    let requested = super::apply::read(app, &plan.of.files, plan.of.organisation.as_ref()).await?;
     let client = app.client()?;
-    let mut all = Vec::with_capacity(workloads.len());
-    for workload in &workloads {
+    let mut all = Vec::new();
+    for workload in requested.workloads() {
         all.push(plan_one(&client, workload, &plan.secrets.how(), plan.server, &mut say).await?);
     }
+    let others = requested.plan_others(&client).await?;
+    let surplus = prune::preview(&client, &plan.prune.patterns, &requested).await?;
 
-    let values: Vec<Value> = all.iter().map(value).collect();
-    app.output.value(&values, || {
-        all.iter().map(|one| screen(one, &plan, app.output.paint())).collect()
-    })?;
+    let paint = app.output.paint();
+    let mut values: Vec<Value> = all.iter().map(value).collect();
+    let mut text: String = all.iter().map(|one| screen(one, &plan, paint)).collect();
+    for one in &others {
+        let (name, changed) =
+            (format!("{}/{}", one.kind.plural(), one.name), !one.fields.is_empty());
+        let shown =
+            if changed { differences(&one.fields) } else { format!("  {}\n", t!("plan-stays")) };
+        text += &format!("{}\n{shown}", paint.paint(Tone::Strong, &name));
+        values.push(json!({ "resource": name, "changed": changed, "fields": fields(&one.fields) }));
+    }
+    for one in &surplus {
+        let name = format!("{}/{}", Kind::Workload.plural(), one.name);
+        text += &format!("{}\n", paint.paint(Tone::Warning, &one.text()));
+        values.push(json!({ "resource": name, "changed": true, "fields": [], "deleted": true }));
+    }
+
+    app.output.value(&values, || text)?;
     if app.output.format() == crate::output::Format::Table && all.len() > 1 {
         print(&(t!("plan-each-alone") + "\n"))?;
     }
-    Ok(verdict(&all))
+    let has_more = !surplus.is_empty() || others.iter().any(|one| !one.fields.is_empty());
+    Ok(match verdict(&all) {
+        Exit::Ok if has_more => Exit::Differences,
+        exit => exit,
+    })
+}
+
+fn fields(all: &[Changed]) -> Vec<Value> {
+    let field = |Changed { field, object, before, after }: &Changed| {
+        let mut value = json!({ "field": field, "before": before, "after": after });
+        if let Some(object) = object {
+            value["object"] = json!(object);
+        }
+        value
+    };
+    all.iter().map(field).collect()
+}
+
+fn differences(all: &[Changed]) -> String {
+    lines(all).iter().map(|line| format!("  {}\n", clean_line(line))).collect()
 }
 
 fn value(one: &Planned) -> Value {
-    let fields: Vec<Value> = one
-        .fields
-        .iter()
-        .map(|c| json!({ "field": c.field, "before": c.before, "after": c.after }))
-        .collect();
+    let fields = fields(&one.fields);
     let mut value = json!({
         "workload": one.workload.name, "plan": one.id, "index": one.dry.index, "fields": fields,
         "before": one.before, "after": one.dry.plan.placement, "changed": one.dry.plan.changed,
@@ -126,12 +140,7 @@ fn verdict(all: &[Planned]) -> Exit {
 fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     let (name, dry) = (one.workload.name.to_string(), &one.dry);
     let mut text = paint.paint(Tone::Strong, &t!("plan-workload", workload = name.as_str())) + "\n";
-    for change in one.fields.iter().take(SHOWN) {
-        text += &format!("  {}\n", change.line());
-    }
-    if let Some(more) = one.fields.len().checked_sub(SHOWN).filter(|more| *more > 0) {
-        text += &format!("  {}\n", t!("plan-more", count = more));
-    }
+    text += &differences(&one.fields);
 
     if !dry.plan.changed {
         let stays = if one.fields.is_empty() { t!("plan-stays") } else { t!("plan-place-stays") };

@@ -1,10 +1,11 @@
 //! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under
 //! which workloads move, and incidents.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
+use verbund_model::resource::Coverage;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{OrgName, TicketName, WorkloadName};
 use verbund_operations::workloads::ticket::{self, awaits, is_open};
@@ -100,11 +101,29 @@ pub struct CreateChange {
     pub workload: WorkloadName,
     #[arg(long, value_name = "TEXT")]
     pub description: String,
+    #[arg(
+        long,
+        value_enum,
+        value_name = "WHAT",
+        default_value = "failovers",
+        hide_default_value = true
+    )]
+    pub covers: Covers,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+pub enum Covers {
+    Failovers,
+    Releases,
 }
 
 pub async fn create_change(app: &App, args: CreateChange) -> Result<Exit, Failure> {
-    let CreateChange { name, workload, description } = args;
-    app.change(&*app.client()?, ticket::open_change(name, workload, description)).await
+    let CreateChange { name, workload, description, covers } = args;
+    let covers = match covers {
+        Covers::Failovers => Coverage::Failovers,
+        Covers::Releases => Coverage::Releases,
+    };
+    app.change(&*app.client()?, ticket::open_change(name, workload, description, covers)).await
 }
 
 /// `create incident`

@@ -147,12 +147,12 @@ async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
         organisation: of.organisation.as_ref(),
         clusters: &clusters,
     };
-    let (workloads, _) = apply::workloads(documents, origin, &mut say)?;
-    if workloads.is_empty() {
+    let requested = apply::RequestedChanges::read(documents, origin, &mut say)?;
+    if requested.workloads().next().is_none() {
         return Err(Failure::usage(t!("plan-nothing")));
     }
 
-    for Described { workload, .. } in &workloads {
+    for Described { workload, .. } in requested.workloads() {
         let document = json!({
             "apiVersion": API_VERSION, "kind": Kind::Workload, "metadata": { "name": workload.name },
             "spec": document::shown(workload),

@@ -14,7 +14,7 @@ use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::workloads::apply::{
     Applied, FileDocument, How, RequestedChanges, SecretsAmong,
 };
-use verbund_operations::workloads::plan::{Changed, Planned, changed, plan_one};
+use verbund_operations::workloads::plan::{Changed, Planned, plan_one};
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_operations::workloads::{apply, moves, placing};
 use verbund_texts::t;
@@ -113,6 +113,9 @@ fn charts_of(documents: &[FileDocument], charts: &Charts) -> Result<Vec<(String,
         if !spec["manifestFiles"].is_null() {
             return Err(refused("manifestFiles"));
         }
+        if !spec["chart"]["valueFiles"].is_null() {
+            return Err(refused("chart.valueFiles"));
+        }
         if !spec["chart"].is_null() {
             let name = spec["chart"]["path"].as_str().unwrap_or_default();
             named.push((name.to_owned(), charts.get(name).ok_or_else(|| refused("chart"))?));
@@ -190,19 +193,15 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
         let risk = preview.risks.iter().find(|risk| risk.workload == name);
         blocks.extend(risk.map(|risk| Block::alert(Tone::Warning, risk.text())));
     }
-    for (kind, name, spec) in &others {
-        let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
-        blocks.extend(
-            (*kind == Kind::CatalogueEntry)
-                .then(|| offer_form::preview(spec))
-                .into_iter()
-                .flatten(),
-        );
-        blocks.push(Block::Table(differences(
-            format!("{}/{name}", kind.plural()),
-            &changed(before.as_ref(), spec),
-        )));
+    for one in preview.requested().plan_others(&ui.client).await? {
+        let is_it = |(kind, name, _): &&Other| (*kind, name) == (Kind::CatalogueEntry, &one.name);
+        let offer = others.iter().find(is_it).filter(|_| one.kind == Kind::CatalogueEntry);
+        blocks.extend(offer.into_iter().flat_map(|(.., spec)| offer_form::preview(spec)));
+
+        let name = format!("{}/{}", one.kind.plural(), one.name);
+        blocks.push(Block::Table(differences(name, &one.fields)));
     }
+    notes.extend(preview.notes.iter().cloned());
     blocks.extend(warnings(notes));
 
     let mut fields = vec![Field::Hidden("document", text.to_owned())];

@@ -9,6 +9,7 @@ mod demo;
 mod failover;
 mod fencing;
 mod files;
+mod pipeline;
 mod restarts;
 mod rules;
 mod screenshots;
@@ -35,6 +36,7 @@ enum Scenario {
     Applications(applications::Options),
     Files(files::Options),
     Fencing(fencing::Options),
+    Pipeline(pipeline::Options),
     Restarts(restarts::Options),
     Rules(rules::Options),
     Update(update::Options),
@@ -63,6 +65,7 @@ async fn run(scenario: &Scenario) -> Result<()> {
         Scenario::Applications(options) => applications::run(options).boxed_local(),
         Scenario::Files(options) => files::run(options).boxed_local(),
         Scenario::Fencing(options) => fencing::run(options).boxed_local(),
+        Scenario::Pipeline(options) => pipeline::run(options).boxed_local(),
         Scenario::Restarts(options) => restarts::run(options).boxed_local(),
         Scenario::Rules(options) => rules::run(options).boxed_local(),
         Scenario::Update(options) => update::run(options).boxed_local(),

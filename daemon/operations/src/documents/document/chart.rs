@@ -1,4 +1,4 @@
-//! Renders a Helm chart beside the document, on the author's machine and with the real
+//! Renders a Helm chart from a file or a registry, on the author's machine and with the real
 //! `helm template`. The result is signed, replicated and applied, and names its chart. Daemons and
 //! agents never render anything.
 
@@ -11,10 +11,12 @@ use std::path::{Component, Path, PathBuf};
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, Requirements};
 use verbund_texts::t;
 
 use self::helm::Helm;
+use super::leftovers;
 use super::volatile::{self, Volatile};
 use crate::workloads::apply;
 
@@ -22,16 +24,25 @@ use crate::workloads::apply;
 const NAME: &str = "chart.verbund.de/name";
 /// Annotation of each rendered object: the digest of the chart.
 const DIGEST: &str = "chart.verbund.de/digest";
-/// Annotation of objects that Helm itself would run at some point of a release.
-const HOOK: &str = "helm.sh/hook";
+const REGISTRY: &str = "oci://";
+/// Maximum size of a file of values in bytes.
+const MAX_VALUES: u64 = 1 << 20;
 
 /// `spec.chart` of a workload's document.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Chart {
     /// A directory or a packed chart (`.tgz`), relative to the document's directory and within it.
+    /// Or a chart in a registry.
     path: String,
-    /// Values of the chart that the document sets.
+    /// Of a chart in a registry.
+    version: Option<String>,
+    /// The names of most objects begin with it (default: the workload's name).
+    release_name: Option<WorkloadName>,
+    /// Relative to the document's directory. Later ones take precedence.
+    #[serde(default)]
+    value_files: Vec<String>,
+    /// They take precedence over the files.
     #[serde(default)]
     values: Map<String, Value>,
 }
@@ -53,13 +64,19 @@ impl Chart {
         clusters: &[Cluster],
         directory: &Path,
     ) -> Result<Vec<(Value, Volatile)>, String> {
-        let source = self.source(directory)?;
+        let local = self.local(directory)?;
         let helm = Helm::find()?;
+
+        let temporary =
+            || tempfile::tempdir().map_err(|error| t!("chart-desk", reason = error.to_string()));
+        let (desk, downloads) = (temporary()?, temporary()?);
+        let source = match local {
+            Some(path) => path,
+            None => helm.pull(&self.path, self.version.as_deref(), downloads.path())?,
+        };
 
         // The copy ensures that the digest covers what is rendered, even if somebody changes the
         // chart meanwhile.
-        let desk =
-            tempfile::tempdir().map_err(|error| t!("chart-desk", reason = error.to_string()))?;
         let copied = copy::into(&source, desk.path())?;
         let chart = copied.path.as_os_str();
         let word = OsStr::new;
@@ -70,18 +87,12 @@ impl Chart {
         let about: Option<About> = about.and_then(|about| serde_json::from_value(about).ok());
         let about = about.ok_or_else(|| t!("chart-form", path = self.path.as_str()))?;
 
-        let values = desk.path().join("values.json");
-        std::fs::write(&values, json!(self.values).to_string())
-            .map_err(|error| t!("chart-desk", reason = error.to_string()))?;
-
+        let release = self.release_name.as_ref().map_or(workload, WorkloadName::as_str);
         let mut arguments =
-            vec![word("template"), word(workload), chart, word("--namespace"), word(workload)];
-        arguments.extend([
-            word("--values"),
-            values.as_os_str(),
-            word("--include-crds"),
-            word("--skip-tests"),
-        ]);
+            vec![word("template"), word(release), chart, word("--namespace"), word(workload)];
+        let values = self.copy_values(directory, desk.path())?;
+        arguments.extend(values.iter().flat_map(|file| [word("--values"), file.as_os_str()]));
+        arguments.extend([word("--include-crds"), word("--skip-tests")]);
         // A schema can refer to others by URL, and helm would fetch them.
         arguments.push(word("--skip-schema-validation"));
         let version = version::oldest(wanted, clusters).to_string();
@@ -100,11 +111,44 @@ impl Chart {
         Ok(finished(objects, &label, &copied.digest)?.into_iter().zip(volatile).collect())
     }
 
-    /// Returns the path of the chart. Fails if it is not within the document's directory.
-    fn source(&self, directory: &Path) -> Result<PathBuf, String> {
-        if self.path.contains("://") {
-            return Err(t!("chart-remote", found = self.path.as_str()));
+    /// Writes all values into `desk`, and returns their files in order. Helm merges them.
+    fn copy_values(&self, directory: &Path, desk: &Path) -> Result<Vec<PathBuf>, String> {
+        let mut texts = Vec::new();
+        for name in &self.value_files {
+            let text = verbund_client::read_argument(&directory.join(name), MAX_VALUES);
+            texts.push((name.as_str(), text.map_err(|failure| failure.problem().to_owned())?));
         }
+        texts.push(("values", json!(self.values).to_string()));
+
+        let copy = |(number, (name, text)): (usize, (&str, String))| {
+            // Helm decides whether the text is valid.
+            let values = apply::parse(name, &text).unwrap_or_default();
+            if let Some(field) = values.iter().find_map(leftovers::encrypted) {
+                return Err(t!("leftover-sops", object = name, field = field));
+            }
+
+            let path = desk.join(format!("values-{number}.yaml"));
+            std::fs::write(&path, text)
+                .map_err(|error| t!("chart-desk", reason = error.to_string()))?;
+            Ok(path)
+        };
+        texts.into_iter().enumerate().map(copy).collect()
+    }
+
+    /// Returns the path of the chart, or `None` if it is in a registry. Fails if it is not within the
+    /// document's directory, or if it could be any version.
+    fn local(&self, directory: &Path) -> Result<Option<PathBuf>, String> {
+        let is_pinned = self.path.rsplit('/').next().is_some_and(|name| name.contains([':', '@']));
+        match (self.path.starts_with(REGISTRY), &self.version) {
+            (true, None) if !is_pinned => return Err(t!("chart-no-version")),
+            (true, _) => return Ok(None),
+            (false, _) if self.path.contains("://") => {
+                return Err(t!("chart-remote", found = self.path.as_str()));
+            }
+            (false, Some(_)) => return Err(t!("chart-local-version")),
+            (false, None) => {}
+        }
+
         let (path, mut at) = (Path::new(&self.path), directory.to_owned());
         let inside =
             path.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir));
@@ -117,20 +161,17 @@ impl Chart {
                 return Err(t!("chart-link", path = at.display().to_string()));
             }
         }
-        Ok(at)
+        Ok(Some(at))
     }
 }
 
-/// Adds the annotations that name the chart. Fails if there are no objects, or if one is a hook
-/// that only Helm could run.
+/// Adds the annotations that name the chart. Fails if there are no objects.
 fn finished(mut objects: Vec<Value>, label: &str, digest: &str) -> Result<Vec<Value>, String> {
     if objects.is_empty() {
         return Err(t!("chart-empty", chart = label));
     }
 
     for object in &mut objects {
-        let text = |field: &Value| field.as_str().unwrap_or_default().to_owned();
-        let shown = format!("{} {}", text(&object["kind"]), text(&object["metadata"]["name"]));
         let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) else {
             return Err(t!("chart-object", chart = label));
         };
@@ -142,9 +183,6 @@ fn finished(mut objects: Vec<Value>, label: &str, digest: &str) -> Result<Vec<Va
         let Some(annotations) = annotations.as_object_mut() else {
             return Err(t!("chart-object", chart = label));
         };
-        if let Some(hook) = annotations.get(HOOK) {
-            return Err(t!("chart-hook", object = shown, hook = text(hook)));
-        }
 
         annotations.insert(NAME.to_owned(), json!(label));
         annotations.insert(DIGEST.to_owned(), json!(digest));

@@ -3,35 +3,51 @@
 
 use std::path::Path;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 use verbund_agent_core::manifest::{self, Manifest, Rules};
 use verbund_agent_core::names;
 use verbund_identity::envelope::MAX_PAYLOAD;
 use verbund_model::resource::Workload;
+use verbund_model::view::API_VERSION;
 use verbund_texts::t;
 
-use crate::workloads::files;
+use super::{faults, kustomize};
+use crate::workloads::{apply, files};
 
 /// Maximum size of a workload in bytes. A statement contains the workload and its author.
 const MAX_BYTES: usize = MAX_PAYLOAD - 1024;
 
-/// Returns the inline manifests, then those of each file in order. Paths are relative to
-/// `directory`. Fails if a file cannot be read or has no manifests.
-pub fn with_files(
-    inline: Vec<Value>,
-    files: &[String],
-    directory: &Path,
-) -> Result<Vec<Value>, String> {
-    let mut all = inline;
+/// Returns the objects of each file, folder or Kustomization in order. Paths are relative to
+/// `directory`. Fails with each one that cannot be read or has no manifests.
+pub fn in_files(files: &[String], directory: &Path) -> Result<Vec<Value>, String> {
+    let (mut all, mut wrong) = (Vec::new(), Vec::new());
     for (number, file) in files.iter().enumerate() {
         let field = format!("spec.manifestFiles[{number}]");
-        let found = crate::workloads::apply::documents(&directory.join(file))
-            .map_err(|error| format!("{field}: {}", error.problem()))?;
-        if found.is_empty() {
-            return Err(t!("document-no-manifest", field = field, file = file.as_str()));
+        match at_path(&directory.join(file)) {
+            Ok(found) if found.is_empty() => {
+                wrong.push(t!("document-no-manifest", field = field, file = file.as_str()));
+            }
+            Ok(found) => all.extend(found),
+            Err(reason) => wrong.push(format!("{field}: {reason}")),
         }
-        all.extend(found);
     }
+    faults::all(wrong).map(|()| all)
+}
+
+fn at_path(path: &Path) -> Result<Vec<Value>, String> {
+    if let Some(folder) = kustomize::folder(path) {
+        return kustomize::build(folder);
+    }
+    if path.join("Chart.yaml").is_file() {
+        return Err(t!("document-is-chart", path = path.display().to_string()));
+    }
+
+    let read = || -> Result<Vec<_>, _> {
+        apply::files_at(path, false)?.iter().map(|file| apply::documents(file)).collect()
+    };
+    let mut all = read().map_err(|failure| failure.problem().to_owned())?.concat();
+    // The folder may be that of the workload's own document.
+    all.retain(|object| !(path.is_dir() && object["apiVersion"] == API_VERSION));
     Ok(all)
 }
 
@@ -53,18 +69,6 @@ pub fn documents(manifests: Vec<Value>) -> Result<Vec<Value>, String> {
         None => Ok(object),
     };
     manifests.into_iter().flat_map(manifest::unfold).map(one).collect()
-}
-
-/// Returns true for the workload's own namespace without labels or annotations. The agent creates
-/// it anyway, and with it the workload would not fit a cluster that allows no cluster-scoped kinds.
-pub fn is_plain_namespace(object: &Value, workload: &str) -> bool {
-    let is_plain = |metadata: &Map<String, Value>| {
-        metadata.iter().all(|(field, value)| field == "name" || value.is_null())
-    };
-    object["apiVersion"] == "v1"
-        && object["kind"] == "Namespace"
-        && object["metadata"]["name"] == workload
-        && object["metadata"].as_object().is_some_and(is_plain)
 }
 
 /// Refuses what an agent would refuse, as far as that can be decided without a cluster.

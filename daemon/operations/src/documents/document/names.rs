@@ -83,20 +83,15 @@ fn below(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// Reads a value strictly. Fails with all missing and misspelt fields, or else with the first wrong
-/// value.
+/// Reads a value strictly. Fails with all missing and misspelt fields, or else with all wrong values.
 pub fn read<T: JsonSchema + serde::de::DeserializeOwned>(
     path: &str,
     value: &Value,
 ) -> Result<T, String> {
-    serde_path_to_error::deserialize(value).map_err(|error| {
-        match faults::<T>(path, value).as_slice() {
-            [] => super::wrong(path, &error),
-            [only] => only.clone(),
-            all => {
-                format!("{}\n    {}", t!("document-faults", count = all.len()), all.join("\n    "))
-            }
-        }
+    T::deserialize(value).map_err(|_| match faults::<T>(path, value).as_slice() {
+        [] => super::faults::of::<T>(path, value.clone()).join("\n    "),
+        [only] => only.clone(),
+        all => format!("{}\n    {}", t!("document-faults", count = all.len()), all.join("\n    ")),
     })
 }
 

@@ -75,20 +75,31 @@ pub const FIELDS: &[Field] = &[
     field(Kind::CatalogueEntry, "spec.document.terms", ["retention", "retentionDays"], Unit::Days),
 ];
 
-/// Replaces each value with a unit by the number that the model stores. Fails with the path of a
-/// value that cannot be stored exactly, and with how to write it.
+/// Replaces each value with a unit by the number that the model stores. Fails with the path of each
+/// value that cannot be stored exactly, and with how to write it. These are then 0, so that the rest
+/// can still be checked.
 pub fn convert(kind: Kind, spec: &mut Value) -> Result<(), String> {
     // The document of a draft is free, so its fields mean nothing here.
     if kind == Kind::CatalogueEntry && !is_offer(spec) {
         return Ok(());
     }
 
+    let mut wrong = Vec::new();
     for field in FIELDS.iter().filter(|field| field.kind == kind) {
         for (path, parent) in objects_at(spec, field.parent) {
-            field.convert(&path, parent)?;
+            if let Err(reason) = field.convert(&path, parent) {
+                parent.retain(|name, value| name != field.written && !is_after_comma(name, value));
+                parent.insert(field.stored.to_owned(), 0.into());
+                wrong.push(reason);
+            }
         }
     }
-    Ok(())
+    super::faults::all(wrong)
+}
+
+/// Within braces, YAML reads `memory: 1,5Gi` as `memory: 1` and a field `5Gi`.
+fn is_after_comma(name: &str, value: &Value) -> bool {
+    value.is_null() && name.starts_with(char::is_numeric)
 }
 
 fn is_offer(spec: &Value) -> bool {
@@ -122,11 +133,7 @@ impl Field {
             return Err(t!("units-twice", field = path, written = written, stored = stored));
         }
 
-        // Within braces, YAML reads `memory: 1,5Gi` as `memory: 1` and a field `5Gi`.
-        let is_rest = |(name, value): &(&String, &Value)| {
-            value.is_null() && name.starts_with(char::is_numeric)
-        };
-        if let Some((rest, _)) = parent.iter().find(is_rest) {
+        if let Some((rest, _)) = parent.iter().find(|(name, value)| is_after_comma(name, value)) {
             return Err(Mistake::Comma.text(path, &format!("…,{rest}"), unit));
         }
 

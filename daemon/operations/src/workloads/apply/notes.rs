@@ -1,11 +1,11 @@
 //! Warnings and explanations about a document that was read without a mistake.
 
-use verbund_model::Command;
-use verbund_texts::t;
+use verbund_model::{Command, Document};
+use verbund_texts::{listed, t};
 
 use super::FileDocument;
 use crate::documents::document::amounts::{self, Requests};
-use crate::documents::document::{RequestedChange, units};
+use crate::documents::document::{RequestedChange, leftovers, units};
 use crate::services::catalogue;
 use crate::workloads::database;
 use crate::workloads::files::manifests::Advice;
@@ -51,6 +51,16 @@ pub(super) fn of(document: &FileDocument, name: &str, requested: &RequestedChang
         if amounts::are_left_out(&document.value["spec"]) {
             notes.extend(Requests::of(&workload.spec).texts(name));
         }
+        if !described.left_out.is_empty() {
+            notes.push(t!(
+                "leftover-left-out",
+                workload = name,
+                objects = listed(&described.left_out)
+            ));
+        }
+
+        let objects: Vec<_> = workload.spec.manifests.iter().map(Document::to_value).collect();
+        notes.extend(leftovers::doubts(&objects, name));
         notes.extend(database::Advice::of(workload).iter().map(|advice| advice.text(name)));
         notes.extend(Advice::of(workload).iter().map(|advice| advice.text(name)));
     }

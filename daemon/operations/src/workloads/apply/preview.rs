@@ -3,10 +3,16 @@
 
 use verbund_client::Client;
 use verbund_client::failure::Failure;
+use verbund_machine::{RELEASES, check_lent_stage};
+use verbund_model::resource::Workload;
+use verbund_model::view::Kind;
+use verbund_texts::{listed, t};
 
 use super::{Applied, How, RequestedChanges};
 use crate::action::{self, Loss, SubmitError};
+use crate::cache::lists::Lists as _;
 use crate::documents::document::fixed;
+use crate::workloads::rollout;
 use crate::workloads::volumes::{self, MissingVolumes};
 
 /// Documents that were checked against the state.
@@ -14,6 +20,8 @@ pub struct Preview<'a> {
     requested: RequestedChanges,
     how: How<'a>,
     pub risks: Vec<MissingVolumes>,
+    /// Translated warnings.
+    pub notes: Vec<String>,
 }
 
 impl Preview<'_> {
@@ -33,7 +41,7 @@ impl action::Risk for MissingVolumes {
 }
 
 /// Finds the risks that are not `accepted` yet, and changes nothing. Fails if a document has
-/// another value for a field that documents cannot change.
+/// another value for a field that documents cannot change, or if a release cannot go as requested.
 pub async fn preview<'a>(
     client: &Client,
     requested: RequestedChanges,
@@ -41,6 +49,11 @@ pub async fn preview<'a>(
     accepted: &[Loss],
 ) -> Result<Preview<'a>, Failure> {
     fixed::check(client, &requested.stated).await?;
+
+    let mut notes = Vec::new();
+    for described in requested.workloads() {
+        notes.extend(check_release(client, &described.workload, &how).await?);
+    }
 
     // A plan can fail where the documents succeed together, so none is made without need.
     let mut risks = Vec::new();
@@ -50,7 +63,52 @@ pub async fn preview<'a>(
         }
     }
 
-    Ok(Preview { requested, how, risks })
+    Ok(Preview { requested, how, risks, notes })
+}
+
+/// Finds the reasons for which a release would stop after its first change. Returns a warning if an
+/// agent would ignore the workload's hold.
+async fn check_release(
+    client: &Client,
+    workload: &Workload,
+    how: &How<'_>,
+) -> Result<Option<String>, Failure> {
+    let (name, is_held) = (&workload.name, !workload.spec.hold.is_empty());
+    if how.pace.is_some_and(|pace| pace.one_by_one) {
+        if is_held {
+            return Err(Failure::usage(t!("rollout-own-hold", workload = name.as_str())));
+        }
+        if !client.has_format(RELEASES).await? {
+            let problem = t!("rollout-format", format = RELEASES);
+            return Err(Failure::new(problem).remedy(t!("client-format-remedy")));
+        }
+    }
+    if client.is_signed_in() {
+        let now = client.named::<Workload>(Kind::Workload, name.as_str()).await?;
+        check_stage(client, now.as_deref(), Some(workload))?;
+    }
+    if how.pace.is_none() && !is_held {
+        return Ok(None);
+    }
+
+    let mut old = rollout::too_old(client, name).await?;
+    if how.pace.is_some() && !old.is_empty() {
+        return Err(rollout::needs_update(name, &old));
+    }
+    old.retain(|cluster| workload.spec.hold.contains(cluster));
+    let warning = || t!("rollout-hold-ignored", workload = name.as_str(), clusters = listed(&old));
+    Ok((!old.is_empty()).then(warning))
+}
+
+/// Fails if a sign-in would bring a workload into production or out of it. The log refuses that,
+/// too, but only after it has accepted the Secrets of the new stage.
+pub fn check_stage(
+    client: &Client,
+    old: Option<&Workload>,
+    new: Option<&Workload>,
+) -> Result<(), Failure> {
+    let refusal = check_lent_stage(old, new).err().filter(|_| client.is_signed_in());
+    refusal.map_or(Ok(()), |refusal| Err(client.refused(&t!("about-release"), &refusal)))
 }
 
 /// Submits the changes, and returns the result of each document. Fails before the first change if a

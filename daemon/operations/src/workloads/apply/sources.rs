@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 use verbund_client::failure::Failure;
+use verbund_model::view::{API_VERSION, Kind};
 use verbund_texts::t;
 
 use super::{MAX_FILE, directory, parse};
-use crate::documents::document::Origin;
+use crate::documents::document::{Origin, kustomize};
 use crate::documents::yaml::{self, Retyped};
 
 /// Extensions of documents in folders, as for `kubectl`.
@@ -50,50 +51,72 @@ impl FileDocument {
         }
     }
 
-    /// Returns the manifest files that a workload's document names.
-    fn taken(&self) -> impl Iterator<Item = PathBuf> {
-        let named = self
-            .value
-            .pointer("/spec/manifestFiles")
-            .and_then(Value::as_array)
-            .into_iter()
-            .flatten();
+    /// Returns the files and folders that a workload's document names.
+    fn named(&self) -> impl Iterator<Item = PathBuf> {
+        let spec = &self.value["spec"];
+        let lists = [&spec["manifestFiles"], &spec["chart"]["valueFiles"]];
+        let named = lists.into_iter().filter_map(Value::as_array).flatten();
+
         let beside = self.file.as_deref().map_or(Path::new("."), directory);
         named.filter_map(Value::as_str).filter_map(|name| fs::canonicalize(beside.join(name)).ok())
     }
 }
 
-/// Reads the documents of all files. Files in a folder are read in the order of their names. A
-/// manifest that a workload in the same folder names is part of that workload, and not a document
-/// of its own.
+/// Reads the documents of all files. Files in a folder are read in the order of their names. A file
+/// there that belongs to a workload is not a document of its own: one that the workload names, or,
+/// if it names a Kustomization, one in the folder of any Kustomization.
 pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>, Failure> {
-    let (mut all, mut found) = (Vec::new(), BTreeSet::new());
+    let mut files = Vec::new();
     for path in paths {
-        let mut files = vec![path.clone()];
-        if path.is_dir() {
-            files.clear();
-            collect(path, recursive, &mut files)?;
-            if files.is_empty() {
-                let folder = path.display().to_string();
-                return Err(Failure::usage(t!(
-                    "apply-empty-folder",
-                    folder = folder,
-                    ends = ENDS.join(", ")
-                )));
-            }
-            found.extend(files.iter().cloned());
-        }
-        for file in files {
-            all.extend(in_file(&file)?);
+        for file in files_at(path, recursive)? {
+            files.push((path, in_file(&file), file));
         }
     }
 
-    let taken: BTreeSet<PathBuf> = all.iter().flat_map(FileDocument::taken).collect();
-    let is_taken = |file: &PathBuf| {
-        found.contains(file) && fs::canonicalize(file).is_ok_and(|file| taken.contains(&file))
+    let documents = files.iter().filter_map(|(_, read, _)| read.as_ref().ok()).flatten();
+    let named: BTreeSet<PathBuf> = documents.flat_map(FileDocument::named).collect();
+    let uses_kustomize = named.iter().any(|path| kustomize::folder(path).is_some());
+    let is_part = |root: &Path, file: &Path| {
+        let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(root));
+        let is_named = |path: &Path| fs::canonicalize(path).is_ok_and(|path| named.contains(&path));
+        is_named(file)
+            || is_named(directory(file))
+            || (uses_kustomize && folders.any(|folder| kustomize::folder(folder).is_some()))
     };
-    all.retain(|one| !one.file.as_ref().is_some_and(is_taken));
+
+    let mut all = Vec::new();
+    for (root, read, file) in files {
+        let is_ours = |one: &FileDocument| {
+            one.value["apiVersion"] == API_VERSION || one.value["kind"] == Kind::Workload.as_str()
+        };
+        // A document of ours with a mistake must not be skipped.
+        let mentions_ours =
+            || fs::read_to_string(&file).is_ok_and(|text| text.contains(API_VERSION));
+
+        match read {
+            read if *root == file || !is_part(root, &file) => all.extend(read?),
+            Ok(documents) => all.extend(documents.into_iter().filter(is_ours)),
+            Err(failure) if mentions_ours() => return Err(failure),
+            Err(_) => {}
+        }
+    }
     Ok(all)
+}
+
+/// Returns the file at a path, or the files with documents in the folder there. Fails if a folder
+/// has none.
+pub fn files_at(path: &Path, recursive: bool) -> Result<Vec<PathBuf>, Failure> {
+    if !path.is_dir() {
+        return Ok(vec![path.to_owned()]);
+    }
+
+    let mut files = Vec::new();
+    collect(path, recursive, &mut files)?;
+    if files.is_empty() {
+        let (folder, ends) = (path.display().to_string(), ENDS.join(", "));
+        return Err(Failure::usage(t!("apply-empty-folder", folder = folder, ends = ends)));
+    }
+    Ok(files)
 }
 
 fn in_file(file: &Path) -> Result<Vec<FileDocument>, Failure> {
@@ -111,7 +134,8 @@ pub fn in_text(name: &str, text: &str) -> Result<Vec<FileDocument>, Failure> {
     Ok(all.map(|(value, retyped)| FileDocument { value, file: None, retyped }).collect())
 }
 
-/// Adds the documents in a folder to `all`, sorted by file name.
+/// Adds the documents in a folder to `all`, sorted by file name. Hidden files and folders belong
+/// to other tools.
 fn collect(folder: &Path, recursive: bool, all: &mut Vec<PathBuf>) -> Result<(), Failure> {
     let unreadable = |error: std::io::Error| {
         let path = folder.display().to_string();
@@ -122,6 +146,9 @@ fn collect(folder: &Path, recursive: bool, all: &mut Vec<PathBuf>) -> Result<(),
         .and_then(Iterator::collect::<Result<Vec<_>, _>>)
         .map_err(unreadable)?;
     let mut paths: Vec<PathBuf> = entries.into_iter().map(|entry| entry.path()).collect();
+    paths.retain(|path| {
+        !path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
+    });
     paths.sort();
 
     for path in paths {
@@ -162,6 +189,27 @@ mod tests {
         assert_eq!(names(&[path("notes.txt"), path("a.yml")], false), ["notes.txt", "a.yml"]);
         fs::create_dir(path("empty")).unwrap();
         assert!(in_files(&[path("empty")], false).is_err());
+    }
+
+    #[test]
+    fn skips_hidden_files_and_those_of_kustomize() {
+        let directory = tempfile::tempdir().unwrap();
+        let write = |name: &str, text: &str| {
+            let path = directory.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, text).unwrap();
+        };
+        let workload =
+            "{apiVersion: verbund.de/v1, metadata: {name: kfz}, spec: {manifestFiles: [.]}}";
+        for name in [".sops.yaml", ".github/ci.yml", "base/kustomization.yaml", "base/a/web.yaml"] {
+            write(name, "a: [");
+        }
+        write("prod/kustomization.yaml", "resources: [../base]");
+        write("prod/workload.yaml", workload);
+        assert_eq!(names(&[directory.path().into()], true), ["kfz"]);
+
+        write("prod/other.yaml", &workload[1..]);
+        assert!(in_files(&[directory.path().into()], true).is_err());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_machine::{DATA_COPIES, DATABASE_CHECKS};
+use verbund_machine::{DATA_COPIES, DATABASE_CHECKS, RELEASES};
 use verbund_model::resource::{FailoverAuthority, Workload, WorkloadSpec};
 use verbund_texts::t;
 
@@ -36,6 +36,7 @@ fn needed(spec: &WorkloadSpec) -> Option<(&'static str, u32)> {
         (spec.copies_files(), "spec.data.volumes", DATA_COPIES),
         (spec.copied().is_some(), "spec.data.secrets", DATA_COPIES),
         (spec.failover == FailoverAuthority::WithinRpo, "failover: within-rpo", DATABASE_CHECKS),
+        (!spec.hold.is_empty(), "spec.hold", RELEASES),
         (spec.data.is_some(), "spec.data", DATA_AND_NAMES),
         (!spec.names.is_empty(), "spec.names", DATA_AND_NAMES),
     ];

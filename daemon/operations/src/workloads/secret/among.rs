@@ -147,7 +147,7 @@ mod tests {
         };
         let volatile =
             volatile.iter().map(|all| all.iter().map(|one| (*one).to_owned()).collect()).collect();
-        Described { workload, volatile, computes_amounts: false }
+        Described { workload, volatile, computes_amounts: false, left_out: Vec::new() }
     }
 
     #[test]

@@ -7,18 +7,23 @@ use verbund_model::resource::Workload;
 use verbund_texts::t;
 use zeroize::Zeroizing;
 
-use crate::documents::document::manifests as judged;
+use crate::documents::document::{leftovers, manifests as judged};
 use crate::workloads::apply;
 
 /// Returns the values as they are sealed. If the workload uses the secret as manifests, each value
 /// is YAML or JSON as people write it, and becomes the JSON list that agents read. Fails if a value
 /// has no manifest, or one that no workload may have. Once it is sealed, only its site could find
-/// that out.
+/// that out. Also fails if SOPS has encrypted a value.
 pub fn as_named(
     workload: &Workload,
     name: &SecretName,
     values: SecretValues,
 ) -> Result<SecretValues, Failure> {
+    let is_encrypted = |value| std::str::from_utf8(value).is_ok_and(leftovers::is_encrypted);
+    if let Some((key, _)) = values.iter().find(|(_, value)| is_encrypted(value)) {
+        return Err(Failure::new(t!("leftover-sops", object = name.as_str(), field = key)));
+    }
+
     if !workload.spec.sealed_manifests.contains(name) {
         return Ok(values);
     }
@@ -41,6 +46,8 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
 
     let wrong = |reason| Failure::new(format!("{key}: {reason}"));
     let documents = judged::documents(documents).map_err(wrong)?;
+    leftovers::check(&documents).map_err(wrong)?;
+
     let placed = documents
         .iter()
         .cloned()

@@ -76,6 +76,10 @@ fn gather(
             .file_name()
             .into_string()
             .map_err(|_| t!("chart-name", path = at.display().to_string()))?;
+        // A chart may be the root of its repository.
+        if name == ".git" {
+            continue;
+        }
         let name = format!("{prefix}{name}");
         // This is the type of the entry itself, because links are not followed.
         let kind = entry.file_type().map_err(|error| unreadable(&at, &error))?;

@@ -1,0 +1,111 @@
+//! Deletes the workloads that have left a folder of documents. [`preview`] finds them, and [`submit`]
+//! deletes them.
+
+use std::collections::BTreeSet;
+
+use verbund_agent_core::claims;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, read_all};
+use verbund_identity::Precondition;
+use verbund_model::catalogue::Order;
+use verbund_model::resource::{SignIn, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{Accepted, Command, WorkloadName};
+use verbund_texts::t;
+
+use crate::action::{self, Loss, SubmitError};
+use crate::workloads::apply::{RequestedChanges, check_stage};
+
+/// A workload that would be deleted.
+#[derive(Clone, Debug)]
+pub struct Surplus {
+    pub name: WorkloadName,
+    version: u64,
+    /// Its volumes are deleted with its namespace.
+    has_volumes: bool,
+}
+
+impl action::Risk for Surplus {
+    fn loss(&self) -> Option<Loss> {
+        self.has_volumes.then_some(Loss::DataLoss)
+    }
+
+    fn text(&self) -> String {
+        match self.has_volumes {
+            true => t!("prune-with-volumes", workload = self.name.as_str()),
+            false => t!("prune-would", workload = self.name.as_str()),
+        }
+    }
+}
+
+/// Parses the name of a workload, or its beginning before `*`.
+pub fn pattern(text: &str) -> Result<String, String> {
+    let is_valid = text != "*" && SignIn::is_pattern(text);
+    is_valid.then(|| text.to_owned()).ok_or_else(|| t!("prune-pattern", got = text))
+}
+
+/// Returns the workloads that match a pattern and are not in the documents. Only the organisations
+/// of the documents' workloads count, and workloads of orders never. Changes nothing.
+pub async fn preview(
+    client: &Client,
+    patterns: &[String],
+    requested: &RequestedChanges,
+) -> Result<Vec<Surplus>, Failure> {
+    if patterns.is_empty() {
+        return Ok(Vec::new());
+    }
+    let kept: Vec<&Workload> = requested.workloads().map(|one| &one.workload).collect();
+    if kept.is_empty() {
+        return Err(Failure::usage(t!("prune-nothing")));
+    }
+
+    let patterns: BTreeSet<String> = patterns.iter().cloned().collect();
+    let mut all = Vec::new();
+    for listed in client.list_parts(Kind::Workload, &["organisation"]).await? {
+        let name: WorkloadName = listed.metadata.name.parse()?;
+        if !SignIn::matches(&patterns, &name) || kept.iter().any(|one| one.name == name) {
+            continue;
+        }
+
+        let Some(read) = client.get(Kind::Workload, name.as_str()).await? else { continue };
+        let workload: Workload = from_resource(&read.value)?;
+        if !workload.deleting && kept.iter().any(|one| one.organisation == workload.organisation) {
+            all.push((workload, read.value.metadata.resource_version));
+        }
+    }
+
+    if !all.is_empty() && client.has_format(verbund_machine::format::ORDERS).await? {
+        let orders: Vec<Order> = read_all(client, Kind::Order).await?;
+        let serves = |order: &Order, name: &WorkloadName| {
+            order.name == *name || order.shared_workload.as_ref() == Some(name)
+        };
+        all.retain(|(workload, _)| !orders.iter().any(|order| serves(order, &workload.name)));
+    }
+
+    let surplus = |(workload, version): (Workload, u64)| {
+        check_stage(client, Some(&workload), None)?;
+        let spec = &workload.spec;
+        let has_volumes = spec.data.is_some()
+            || spec.requirements.amounts.storage_bytes > 0
+            || !claims::of(spec).is_empty();
+        Ok(Surplus { name: workload.name, version, has_volumes })
+    };
+    all.into_iter().map(surplus).collect()
+}
+
+/// Deletes the workloads, and returns the result for each. One that has changed since the preview
+/// stays.
+pub async fn submit(
+    client: &Client,
+    all: &[Surplus],
+    accepted: &[Loss],
+) -> Result<Vec<Result<Accepted, Failure>>, SubmitError<Surplus>> {
+    action::check(all, accepted)?;
+
+    let delete = |Surplus { name, version, .. }: &Surplus| Change {
+        about: t!("about-delete", what = format!("{}/{name}", Kind::Workload.plural())),
+        command: Command::DeleteWorkload { name: name.clone() },
+        precondition: Some(Precondition::Version(*version)),
+    };
+    Ok(client.write_all(all.iter().map(delete).collect()).await?)
+}

@@ -1,0 +1,194 @@
+//! Roll-outs: waits until a version of a workload is ready, and takes its clusters out of `hold` one
+//! after the other. Only the workload's document stores how far that has come, so a job may end at
+//! any time, and the next one continues.
+
+mod wait;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use verbund_agent_core::{Question, Rollout};
+use verbund_api::ProblemKind;
+use verbund_api::silence::Silence;
+use verbund_client::failure::Failure;
+use verbund_client::{ApiError, Change, Client};
+use verbund_identity::Precondition;
+use verbund_model::resource::{CopyPhase, CopyRole, Mode, PlacedCopy, Placement, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{Accepted, ClusterName, WorkloadName};
+use verbund_texts::{listed, t};
+
+pub use self::wait::Step;
+use self::wait::Waiter;
+use crate::workloads::apply::apply_workload;
+use crate::workloads::placing;
+use crate::workloads::silence::Silences;
+
+/// How long an agent may take to answer. The site may be lost without the log knowing it yet.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// How `apply` waits for workloads.
+#[derive(Clone, Copy, Debug)]
+pub struct Pace {
+    /// The time limit for each step.
+    pub limit: Duration,
+    pub one_by_one: bool,
+}
+
+/// Waits until `version` of a workload is ready. With [`Pace::one_by_one`], then takes the next
+/// cluster out of its hold, until none is left.
+pub async fn follow(
+    client: &Client,
+    name: &WorkloadName,
+    mut version: u64,
+    pace: Pace,
+    show: &mut (dyn FnMut(&ClusterName, &Step) + Send),
+) -> Result<(), Failure> {
+    let mut waiter = Waiter::new(client, name, show);
+
+    loop {
+        let workload = waiter.until_ready(version, pace.limit).await?;
+        if !pace.one_by_one {
+            waiter.show_held(&workload);
+        }
+        if !pace.one_by_one || workload.spec.hold.is_empty() {
+            return Ok(());
+        }
+
+        let mut waiting = in_order(client, &workload).await?;
+        waiting.retain(|cluster| workload.spec.hold.contains(cluster));
+        version =
+            set_hold(client, &workload, waiting.into_iter().skip(1).collect(), version).await?;
+    }
+}
+
+/// The start of a release that goes to one cluster after the other.
+pub(super) struct FirstStep {
+    /// The clusters with an active copy.
+    pub(super) all: BTreeSet<ClusterName>,
+    /// Those that keep their version for now.
+    pub(super) held: BTreeSet<ClusterName>,
+}
+
+impl FirstStep {
+    /// Returns `None` unless several parallel copies run.
+    pub(super) async fn of(
+        client: &Client,
+        old: &Workload,
+        new: &Workload,
+    ) -> Result<Option<Self>, Failure> {
+        if [old, new].iter().any(|one| !matches!(one.spec.mode, Mode::Parallel { .. })) {
+            return Ok(None);
+        }
+
+        let order = in_order(client, old).await?;
+        let held: BTreeSet<ClusterName> = order.iter().skip(1).cloned().collect();
+        Ok((!held.is_empty()).then(|| Self { all: order.into_iter().collect(), held }))
+    }
+}
+
+/// Replaces the hold of a workload that has this version. Returns its next version.
+pub(super) async fn set_hold(
+    client: &Client,
+    workload: &Workload,
+    hold: BTreeSet<ClusterName>,
+    version: u64,
+) -> Result<u64, Failure> {
+    let mut workload = workload.clone();
+    workload.spec.hold = hold;
+
+    let change = Change {
+        about: format!("{}/{}", Kind::Workload.plural(), workload.name),
+        command: apply_workload(&workload, None, None),
+        precondition: Some(Precondition::Version(version)),
+    };
+    match client.write_if(change).await? {
+        Accepted::Changed { version } | Accepted::Unchanged { version } => Ok(version),
+        other => Err(Failure::internal(format!("{other:?}"))),
+    }
+}
+
+/// Returns the clusters with an active copy in the order in which they get a new version. A copy
+/// that is not ready has the least to lose. One that is not held may have this version already.
+async fn in_order(client: &Client, workload: &Workload) -> Result<Vec<ClusterName>, Failure> {
+    let placement = placing::placement(client, &workload.name).await?;
+    let silences = Silences::ask(client).await;
+
+    let mut copies: Vec<&PlacedCopy> = active(placement.as_ref()).collect();
+    copies.sort_by_key(|PlacedCopy { cluster, phase, .. }| {
+        let is_held = workload.spec.hold.contains(cluster);
+        (is_lost(&silences, cluster), *phase == CopyPhase::Ready, is_held, cluster.clone())
+    });
+    Ok(copies.into_iter().map(|copy| copy.cluster.clone()).collect())
+}
+
+fn active(placement: Option<&Placement>) -> impl Iterator<Item = &PlacedCopy> {
+    placement.into_iter().flat_map(|one| &one.copies).filter(|copy| copy.role == CopyRole::Active)
+}
+
+fn is_lost(silences: &Silences, cluster: &ClusterName) -> bool {
+    matches!(silences.of_cluster(cluster), Some(Silence::Lost { .. }))
+}
+
+/// The answer to the question for a copy's progress.
+enum Heard {
+    Progress(Rollout),
+    /// The agent, or a daemon on the way, does not know the question.
+    TooOld,
+    /// The reason may pass.
+    Nothing(String),
+}
+
+/// Asks the agent of one cluster. Fails if this author may not ask.
+async fn ask(
+    client: &Client,
+    name: &WorkloadName,
+    cluster: &ClusterName,
+) -> Result<Heard, Failure> {
+    use ProblemKind as K;
+    let question = Question::Rollout(name.clone());
+    let asking = client.ask_agents::<Rollout>(&question, Some(cluster));
+    let Ok(answers) = tokio::time::timeout(ANSWER_TIMEOUT, asking).await else {
+        return Ok(Heard::Nothing(t!("rollout-silent")));
+    };
+
+    let refused = |error: ApiError| match error.kind() {
+        Some(K::NoSuchPath) => Ok(Heard::TooOld),
+        Some(K::NotAuthorised | K::KeyRevoked) => Err(super::query::failure(error, name)),
+        _ => Ok(Heard::Nothing(error.to_string())),
+    };
+    answers?.map_or_else(refused, |answers| {
+        let copy = answers.copies.into_iter().next().map(|copy| (copy.failed, copy.found));
+        Ok(match copy {
+            Some((Some(failed), _)) if failed.reason == "older" => Heard::TooOld,
+            Some((Some(failed), _)) => Heard::Nothing(failed.detail),
+            Some((None, Some(mut found))) if !found.is_empty() => Heard::Progress(found.remove(0)),
+            _ => Heard::Nothing(t!("rollout-unchecked")),
+        })
+    })
+}
+
+/// Returns the clusters of a workload's active copies that cannot hold it or report its progress.
+pub(super) async fn too_old(
+    client: &Client,
+    name: &WorkloadName,
+) -> Result<Vec<ClusterName>, Failure> {
+    let placement = placing::placement(client, name).await?;
+    let clusters: Vec<&ClusterName> =
+        active(placement.as_ref()).map(|copy| &copy.cluster).collect();
+
+    let mut asking = Vec::new();
+    for cluster in &clusters {
+        asking.push(ask(client, name, cluster));
+    }
+    let all = clusters.iter().zip(futures::future::try_join_all(asking).await?);
+    Ok(all
+        .filter(|(_, heard)| matches!(heard, Heard::TooOld))
+        .map(|(at, _)| (*at).clone())
+        .collect())
+}
+
+pub(super) fn needs_update(name: &WorkloadName, clusters: &[ClusterName]) -> Failure {
+    Failure::new(t!("rollout-too-old", workload = name.as_str(), clusters = listed(clusters)))
+        .remedy(t!("rollout-too-old-remedy"))
+}

@@ -1,0 +1,10 @@
+apiVersion: verbund.de/v1
+kind: Workload
+metadata: {name: kfz}
+spec:
+  requirements: {zone: internal, schutzbedarf: normal, confidentiality: internal, stage: production, networks: [landesnetz]}
+  mode: {parallel: {copies: 2}}
+  stopBudget: 10s
+  failover: automatic
+  names: [{host: kfz.dvc.example}]
+  manifestFiles: [../overlays/production]
