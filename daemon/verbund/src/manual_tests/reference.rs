@@ -23,10 +23,11 @@ const TIME: &str = "^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$";
 
 /// Minimum and maximum of fields that the schema does not limit: of a number, or of the length of a
 /// list.
-const BOUNDS: [(&str, u64, u64); 18] = [
+const BOUNDS: [(&str, u64, u64); 19] = [
     ("spec.data.secrets", 0, limits::MAX_COPIED),
     ("spec.data.volumes", 0, limits::MAX_COPIED),
     ("spec.data.wait", 0, limits::MAX_DATA_WAIT as u64),
+    ("spec.hold", 0, limits::MAX_COPIES as u64),
     ("spec.maintenance.freezes", 0, limits::MAX_FREEZES),
     ("spec.maintenance.windows", 0, limits::MAX_WINDOWS),
     ("spec.manifests", 0, limits::MAX_MANIFESTS),
