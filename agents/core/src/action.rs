@@ -41,6 +41,8 @@ pub enum Why {
     NoLease,
     /// The pods had no lease when they started, and the kubelet delays their restart (back-off).
     HadNoLease,
+    /// A StatefulSet waits for pods of a version that was replaced before it became ready.
+    Stuck,
     /// A StatefulSet has no pod. Its controller backs off for up to 16 minutes after a closed
     /// namespace has rejected its pods, but tries again at once after any change.
     NoPods,

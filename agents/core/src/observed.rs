@@ -74,6 +74,8 @@ pub struct ObservedPod {
     /// True if a container failed only because it had no lease, and the kubelet now delays its
     /// restart (back-off).
     pub had_no_lease: bool,
+    /// The version of its StatefulSet or DaemonSet from which it was created.
+    pub revision: Option<String>,
     /// False if the pod vanished without confirmation by the kubelet. Then it may still be running.
     pub confirmed: bool,
     /// Its problem, such as `container web: CrashLoopBackOff: …`. Empty if it has none.

@@ -67,6 +67,13 @@ fn is_seen(live: &Value) -> bool {
     number(&live["status"], "observedGeneration") >= number(&live["metadata"], "generation")
 }
 
+/// Returns true if the status says that it is about an earlier version of the object.
+pub(crate) fn is_outdated(live: &Value) -> bool {
+    let mut reports = condition(live, "Ready").into_iter().chain([&live["status"]]);
+    let generation = number(&live["metadata"], "generation");
+    reports.any(|one| one["observedGeneration"].as_u64().is_some_and(|seen| seen < generation))
+}
+
 fn wanted(live: &Value) -> u64 {
     live["spec"]["replicas"].as_u64().unwrap_or(1)
 }
@@ -137,7 +144,7 @@ fn stateful_set(live: &Value) -> Readiness {
     let partition = number(&live["spec"]["updateStrategy"]["rollingUpdate"], "partition");
     let (updated, wanted) =
         (number(status, "updatedReplicas"), wanted(live).saturating_sub(partition));
-    if rolls && updated < wanted && status["currentRevision"] != status["updateRevision"] {
+    if rolls && updated < wanted {
         return Readiness::Waiting(format!("{updated} of {wanted} replicas are updated"));
     }
     Readiness::Ready

@@ -7,6 +7,7 @@ mod database;
 mod fence;
 mod hold;
 mod own_objects;
+mod stuck;
 
 use std::collections::BTreeSet;
 

@@ -44,18 +44,20 @@ impl Rollout {
         } else if is_held(copy, observed) {
             Some("spec.hold keeps the earlier version".to_owned())
         } else {
-            running_job(copy, observed).filter(|_| phase == CopyPhase::Ready)
+            unproven(copy, observed).filter(|_| phase == CopyPhase::Ready)
         };
         let phase = reason.map_or(phase, |reason| CopyPhase::Starting { reason });
         Some(Self { version: release.version, epoch: copy.epoch, phase })
     }
 }
 
-/// Names a Job that may still fail, such as a migration.
-fn running_job(copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
-    let own = OwnObjects::of(copy.workload.as_str(), observed);
-    let running = own.of_manifests().find(|(key, there)| {
-        key.kind.group == "batch" && key.kind.kind == "Job" && !readiness::is_over(&there.live)
-    });
-    running.map(|(key, _)| format!("{key}: not complete yet"))
+/// Names an object that may still fail: a Job such as a migration, or one whose operator has not seen
+/// this version.
+fn unproven(copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
+    OwnObjects::of(copy.workload.as_str(), observed).of_manifests().find_map(|(key, there)| {
+        if key.kind.group == "batch" && key.kind.kind == "Job" && !readiness::is_over(&there.live) {
+            return Some(format!("{key}: not complete yet"));
+        }
+        readiness::is_outdated(&there.live).then(|| format!("{key}: waiting for its controller"))
+    })
 }

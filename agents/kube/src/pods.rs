@@ -23,6 +23,7 @@ pub fn observed(pod: &Value) -> ObservedPod {
         ended: has_ended(pod),
         ready: is_ready(pod),
         had_no_lease: had_no_lease(pod),
+        revision: text(&metadata["labels"]["controller-revision-hash"]),
         confirmed: true,
         trouble: trouble(pod),
         node: text(&pod["spec"]["nodeName"]),

@@ -187,8 +187,8 @@ pub fn of_release(refusal: &Refusal) -> Option<String> {
     if what.is("release_needs_change") {
         Some(t!("release-change-remedy", workload = workload))
     } else {
-        let needs_person = what.is("release_needs_person") || what.is("release_in_freeze");
-        needs_person.then(|| t!("release-person-remedy"))
+        let for_people = ["release_needs_person", "release_in_freeze", "release_drops_freeze"];
+        for_people.iter().any(|sentence| what.is(sentence)).then(|| t!("release-person-remedy"))
     }
 }
 

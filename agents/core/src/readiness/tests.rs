@@ -60,7 +60,7 @@ fn stateful_sets_and_daemon_sets_wait_for_all_pods() {
     assert_eq!(waits("apps/v1/StatefulSet", set), "1 of 3 replicas are updated");
     let set = json!({ "spec": { "replicas": 3 }, "status": { "readyReplicas": 2 } });
     assert_eq!(waits("apps/v1/StatefulSet", set), "2 of 3 replicas are ready");
-    let set = json!({ "spec": { "replicas": 1 }, "status": { "readyReplicas": 1, "currentRevision": "a", "updateRevision": "a" } });
+    let set = json!({ "spec": { "replicas": 1 }, "status": { "readyReplicas": 1, "updatedReplicas": 1 } });
     assert_eq!(of_kind("apps/v1/StatefulSet", set), Readiness::Ready);
     let status = |updated: u64, available: u64| json!({ "status": { "desiredNumberScheduled": 2, "updatedNumberScheduled": updated, "numberAvailable": available } });
     assert_eq!(of_kind("apps/v1/DaemonSet", status(2, 2)), Readiness::Ready);

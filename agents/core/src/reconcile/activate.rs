@@ -190,6 +190,7 @@ impl Work<'_> {
 
                 if copy.role == DesiredRole::Active {
                     self.restart_waiting_pods(copy, observed);
+                    self.restart_stuck_pods(copy, observed);
                 } else if let Some(why) = context
                     .images
                     .and_then(Images::lacking)

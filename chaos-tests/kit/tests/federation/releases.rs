@@ -123,6 +123,10 @@ async fn broken_release_stops_at_the_first_cluster() -> Result<()> {
     let team = Team::with_clusters(3).await?;
     team.expect(&team.release("start=1", "--wait")?, 0, "kfz  s3-1  ready after")?;
 
+    let mut fewer = kfz("start=2");
+    fewer["spec"]["mode"]["parallel"]["copies"] = 1.into();
+    team.expect(&format!("apply {} --one-by-one", team.file(&[fewer])?), 1, "also stops")?;
+
     team.expect(&team.release("fail", "--one-by-one --wait=3s")?, 3, "keeps running at s3-1")?;
     ensure!(team.hold()? == json!(["s3-1"]));
     team.until_ready(&["s3-1"])?;
@@ -172,8 +176,17 @@ async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> 
     let [a, b, c] =
         ["kfz-test-a", "kfz-test-b", "other"].map(|name| workload(name, "start=1", "production"));
     let mut with_volume = workload("kfz-test-c", "start=1", "production");
-    with_volume["spec"]["requirements"]["amounts"] = json!({ "storage": "1Gi" });
-    team.expect(&format!("apply {}", team.file(&[a.clone(), b, c, with_volume])?), 0, "created")?;
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+        "metadata": { "name": "data", "annotations": { "verbund.de/prune": "false" } },
+        "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } } });
+    with_volume["spec"]["manifests"][1] = claim;
+    let all = team.file(&[a.clone(), b, c, with_volume])?;
+    team.expect(&format!("apply {all} --wait"), 0, "created")?;
+
+    // Only the agent still knows of the claim.
+    let mut without = workload("kfz-test-c", "start=1", "production");
+    without["spec"]["requirements"]["amounts"] = json!({ "pods": 2 });
+    team.expect(&format!("apply {} --wait", team.file(&[without])?), 0, "updated")?;
 
     let (left, prune) = (team.file(&[a])?, "--prune kfz-test-*");
     team.expect(&format!("apply {left} --prune *"), 2, "not a pattern")?;

@@ -46,7 +46,24 @@ pub async fn check(trial: &mut Trial) -> Result<()> {
     let recreate = "sed -i 's/^  selector: {matchL/  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 1}}\\n&/' base/web.yaml";
     person(trial, &format!("{recreate}\n{} || true", trial.release("broken", "--wait=15s")))?;
     ensure!(visitor.end().await.is_err(), "the visitor does not notice an outage");
-    person(trial, &format!("git checkout -q .\n{}", trial.release("1", "--wait")))
+    person(trial, &format!("git checkout -q .\n{}", trial.release("1", "--wait")))?;
+
+    stateful_set(trial)
+}
+
+/// Kubernetes alone would keep the broken pod.
+fn stateful_set(trial: &Trial) -> Result<()> {
+    let script = [
+        "sed -i 's/^kind: Deployment/kind: StatefulSet/' base/web.yaml".to_owned(),
+        trial.release("1", "--wait=1m"),
+        trial.release("broken", "--one-by-one --wait=15s && exit 1"),
+        trial.release("1", "--one-by-one --wait=1m"),
+        format!("git checkout -q .\n{}", trial.release("1", "--wait")),
+    ];
+    trial.run(&trial.repository, &script.join("\n"))?;
+
+    println!("the earlier version has also repaired a StatefulSet");
+    Ok(())
 }
 
 async fn faults(trial: &mut Trial, entrance: &Entrance) -> Result<()> {

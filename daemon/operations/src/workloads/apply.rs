@@ -203,11 +203,20 @@ impl RequestedChanges {
             let now = present.as_ref().filter(|_| client.reads_newest());
             // Checked first, so that nothing is sealed for a document that the log refuses.
             if let Some(refused) = outdated(client, one, now).await {
-                sequences
-                    .push(Sequence { result: Some(Err(refused)), ..Sequence::of(one, Vec::new()) });
+                sequences.push(Sequence::ended(one, Err(refused)));
                 continue;
             }
-            sealed.extend(settle(client, one, how, tell).await?);
+
+            match settle(client, one, how, tell).await {
+                Ok(described) => sealed.extend(described),
+                Err(failure) if sealed.is_empty() => return Err(failure),
+                // Earlier workloads have their new Secrets, so their documents must follow.
+                Err(failure) => {
+                    sequences.push(Sequence::ended(one, Err(failure)));
+                    continue;
+                }
+            }
+
             // A hold may have been written since.
             let now = now.filter(|now| {
                 !matches!(one.precondition, Some(Precondition::Version(version)) if version != now.metadata.resource_version)
@@ -293,19 +302,13 @@ async fn hold(
     ready: &mut Ready,
     precondition: Option<Precondition>,
 ) -> Result<Option<u64>, Failure> {
-    let Some(now) = ready.now.as_ref().filter(|_| !ready.is_unchanged()) else { return Ok(None) };
-    let Some(first) = FirstStep::of(client, now, &ready.workload).await? else { return Ok(None) };
+    let Some((now, first)) = FirstStep::of(client, ready).await? else { return Ok(None) };
 
     let mut version = match precondition {
         Some(Precondition::Version(stated)) => stated,
         _ => ready.version,
     };
     if ready.has_new_secrets() {
-        // A document that the log refuses must not leave a hold. Its zone may not exist yet.
-        let mut planned = ready.planned();
-        planned.spec.names.clear();
-        client.plan(&planned).await?;
-
         version = rollout::set_hold(client, now, first.all, version).await?;
     }
 
@@ -323,6 +326,10 @@ impl Sequence {
     fn of(one: &Prepared, mut commands: Vec<Command>) -> Self {
         commands.reverse();
         Self { about: one.about(), commands, precondition: one.precondition, result: None }
+    }
+
+    fn ended(one: &Prepared, result: Result<Accepted, Failure>) -> Self {
+        Self { result: Some(result), ..Self::of(one, Vec::new()) }
     }
 
     /// Records the answer to the last change that was sent. After a failure, the remaining changes
@@ -369,8 +376,8 @@ async fn sequence(
     if let Some(now) = now {
         remove_unchanged(&mut commands, &one.requested, now);
         if commands.is_empty() {
-            let result = Some(Ok(Accepted::Unchanged { version: now.metadata.resource_version }));
-            return Ok(Sequence { result, ..Sequence::of(one, commands) });
+            let version = now.metadata.resource_version;
+            return Ok(Sequence::ended(one, Ok(Accepted::Unchanged { version })));
         }
     }
 
@@ -382,7 +389,7 @@ async fn sequence(
 
 /// Returns the step that places or changes an order, or the reason why there is none.
 async fn ordering(client: &Client, one: &Prepared, name: &OrderName, spec: &OrderSpec) -> Sequence {
-    let done = |result| Sequence { result: Some(result), ..Sequence::of(one, Vec::new()) };
+    let done = |result| Sequence::ended(one, result);
     let sequence = async {
         let keys = OrderKeys::open(client).await?;
         let now = Found::find(client, name).await?;

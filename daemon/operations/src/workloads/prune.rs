@@ -15,6 +15,7 @@ use verbund_texts::t;
 
 use crate::action::{self, Loss, SubmitError};
 use crate::workloads::apply::{RequestedChanges, check_stage};
+use crate::workloads::data::{self, CopyData};
 
 /// A workload that would be deleted.
 #[derive(Clone, Debug)]
@@ -82,15 +83,27 @@ pub async fn preview(
         all.retain(|(workload, _)| !orders.iter().any(|order| serves(order, &workload.name)));
     }
 
-    let surplus = |(workload, version): (Workload, u64)| {
+    let mut surplus = Vec::new();
+    for (workload, version) in all {
         check_stage(client, Some(&workload), None)?;
-        let spec = &workload.spec;
-        let has_volumes = spec.data.is_some()
-            || spec.requirements.amounts.storage_bytes > 0
-            || !claims::of(spec).is_empty();
-        Ok(Surplus { name: workload.name, version, has_volumes })
+        let has_volumes = may_have_volumes(client, &workload).await;
+        surplus.push(Surplus { name: workload.name, version, has_volumes });
+    }
+    Ok(surplus)
+}
+
+/// Returns false only if the manifests and all agents agree. A claim can outlive its manifest, or be
+/// older than the workload.
+async fn may_have_volumes(client: &Client, Workload { name, spec, .. }: &Workload) -> bool {
+    let has_claim = |copy: &CopyData| {
+        let mut objects = copy.found.iter().flatten().flat_map(|data| &data.objects);
+        copy.failed.is_some() || objects.any(|object| object.kind == "PersistentVolumeClaim")
     };
-    all.into_iter().map(surplus).collect()
+
+    spec.data.is_some()
+        || spec.requirements.amounts.storage_bytes > 0
+        || !claims::of(spec).is_empty()
+        || !data::everywhere(client, name).await.is_ok_and(|all| !all.iter().any(has_claim))
 }
 
 /// Deletes the workloads, and returns the result for each. One that has changed since the preview

@@ -22,6 +22,7 @@ pub use self::wait::Step;
 use self::wait::Waiter;
 use crate::workloads::apply::apply_workload;
 use crate::workloads::placing;
+use crate::workloads::prepare::Ready;
 use crate::workloads::silence::Silences;
 
 /// How long an agent may take to answer. The site may be lost without the log knowing it yet.
@@ -71,20 +72,45 @@ pub(super) struct FirstStep {
 }
 
 impl FirstStep {
-    /// Returns `None` unless several parallel copies run.
-    pub(super) async fn of(
+    /// Returns it with the present workload. `None` unless several parallel copies run and change.
+    pub(super) async fn of<'a>(
         client: &Client,
-        old: &Workload,
-        new: &Workload,
-    ) -> Result<Option<Self>, Failure> {
-        if [old, new].iter().any(|one| !matches!(one.spec.mode, Mode::Parallel { .. })) {
+        ready: &'a Ready,
+    ) -> Result<Option<(&'a Workload, Self)>, Failure> {
+        let Some(old) = ready.now.as_ref().filter(|_| !ready.is_unchanged()) else {
+            return Ok(None);
+        };
+        if [old, &ready.workload].iter().any(|one| !matches!(one.spec.mode, Mode::Parallel { .. }))
+        {
             return Ok(None);
         }
 
         let order = in_order(client, old).await?;
         let held: BTreeSet<ClusterName> = order.iter().skip(1).cloned().collect();
-        Ok((!held.is_empty()).then(|| Self { all: order.into_iter().collect(), held }))
+        Ok((!held.is_empty()).then(|| (old, Self { all: order.into_iter().collect(), held })))
     }
+}
+
+/// Fails if the log would refuse the first step, or would stop a held copy before the new version
+/// has run anywhere. A hold does not keep a copy in its place.
+pub(super) async fn check_first_step(client: &Client, ready: &Ready) -> Result<(), Failure> {
+    let Some((old, first)) = FirstStep::of(client, ready).await? else { return Ok(()) };
+    let mut planned = ready.planned();
+    // Their zone may be among the same documents.
+    planned.spec.names.clear();
+    let after = client.plan(&planned).await?.value.plan.placement;
+
+    let silences = Silences::ask(client).await;
+    let stays = |cluster: &ClusterName| active(Some(&after)).any(|copy| copy.cluster == *cluster);
+    let stopped: Vec<_> =
+        first.held.iter().filter(|one| !stays(one) && !is_lost(&silences, one)).collect();
+
+    let is_proven = old.spec.hold.is_empty() && old.spec.manifests == ready.workload.spec.manifests;
+    if stopped.is_empty() || is_proven {
+        return Ok(());
+    }
+    let problem = t!("rollout-stops", workload = old.name.as_str(), clusters = listed(stopped));
+    Err(Failure::new(problem).remedy(t!("rollout-stops-remedy")))
 }
 
 /// Replaces the hold of a workload that has this version. Returns its next version.

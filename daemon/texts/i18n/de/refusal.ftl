@@ -592,6 +592,7 @@ refusal-hold-needs-parallel = Nur ein paralleles Fachverfahren lässt sich zurü
 refusal-no-cluster-to-hold = Es gibt keinen Cluster { $cluster }
 refusal-release-needs-person = Eine Anmeldung kann { $workload } in der Produktion nicht anlegen oder löschen, und auch seine Stufe nicht ändern
 refusal-release-needs-change = { $workload } ist in Produktion und hat keinen offenen Change, der Releases abdeckt
+refusal-release-drops-freeze = Eine Anmeldung kann eine kommende Sperrzeit von { $workload } nicht entfernen ({ $reason }); sie gehört ins Dokument
 refusal-release-in-freeze = { $workload } bekommt in der Sperrzeit von { $of } keine Releases ({ $reason })
 refusal-workload-pattern = der Name eines Fachverfahrens oder sein Anfang vor „*“
 refusal-sign-in-too-long = Sie muss in der Zukunft enden, und nicht nach { $until }

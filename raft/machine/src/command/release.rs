@@ -3,7 +3,7 @@
 
 use verbund_model::phrase;
 use verbund_model::resource::{ChangeKind, Cluster, Coverage, Mode, Stage, Workload};
-use verbund_model::{Refusal, WorkloadName};
+use verbund_model::{Command, Refusal, WorkloadName};
 
 use super::planning::Ticket;
 use crate::command_context::{CommandContext, conflict, invalid, within};
@@ -20,6 +20,11 @@ impl CommandContext<'_> {
         new: Option<&Workload>,
     ) -> Result<Option<Ticket>, Refusal> {
         let Some(sign_in) = self.state.sign_in(&self.author.key) else { return Ok(None) };
+        // The rules of orders decide when a step ends a workload or takes a change back.
+        if matches!(self.author.statement.command, Command::Order { .. }) {
+            return Ok(None);
+        }
+
         let old = self.state.workload(name).map(|held| &held.value);
         check_lent_stage(old, new)?;
         let Some((old, new)) = old.zip(new).filter(|(old, _)| is_production(old)) else {
@@ -30,6 +35,12 @@ impl CommandContext<'_> {
         if let Some(FreezeReason { of, reason }) = freeze {
             return Err(conflict(phrase::release_in_freeze(name, of, reason)));
         }
+
+        let mut coming = old.spec.maintenance.freezes.iter().filter(|one| one.end() > self.now);
+        if let Some(freeze) = coming.find(|one| !new.spec.maintenance.freezes.contains(one)) {
+            return Err(conflict(phrase::release_drops_freeze(name, &freeze.reason)));
+        }
+
         let change = self.standard_change(name, Coverage::Releases);
         let change = change.ok_or_else(|| conflict(phrase::release_needs_change(name)))?;
 

@@ -570,4 +570,5 @@ sentences! {
     release_needs_person(workload) "a sign-in cannot create or delete {workload} in production, or change its stage";
     release_needs_change(workload) "{workload} is in production, and has no open change that covers releases";
     release_in_freeze(workload, of, reason) "{workload} gets no releases during the freeze of {of} ({reason})";
+    release_drops_freeze(workload, reason) "a sign-in cannot remove a coming freeze of {workload} ({reason}); add it to the document";
 }

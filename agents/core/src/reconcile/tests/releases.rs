@@ -64,8 +64,14 @@ fn paused_copy_and_running_job_are_not_rolled_out() {
     toy.objects.insert(job.clone(), body.clone());
     assert!(!is_rolled_out(&toy, &copy));
     body["status"]["conditions"] = json!([{ "type": "Complete", "status": "True" }]);
-    toy.objects.insert(job, body);
+    toy.objects.insert(job.clone(), body);
     assert!(is_rolled_out(&toy, &copy));
+
+    let outdated = toy.objects.get_mut(&job).unwrap();
+    (outdated["metadata"]["generation"], outdated["status"]["observedGeneration"]) =
+        (2.into(), 1.into());
+    assert!(!is_rolled_out(&toy, &copy));
+    toy.objects.remove(&job);
 
     let namespace = toy.objects.get_mut(&base::namespace_key(copy.workload.as_str())).unwrap();
     namespace["metadata"]["annotations"][names::PAUSED] = "true".into();

@@ -136,6 +136,7 @@ impl Toy {
             ended: false,
             ready: true,
             had_no_lease: false,
+            revision: None,
             confirmed: true,
             trouble: String::new(),
             node: self.node.clone().or(Some("node-1".to_owned())),

@@ -133,11 +133,23 @@ fn is_unreplaced(object: &Value, path: &[&str], text: &str) -> bool {
     match path {
         ["metadata", "name"] => has_variable,
         // The variable's name would become the password.
-        ["data" | "stringData", _] if is_secret(object) => variables(text).eq([text]),
+        ["data" | "stringData", _] if is_secret(object) => is_variable(text.trim_end()),
         _ if is_custom || path.iter().any(|field| FREE.contains(field)) => false,
         [.., last] => has_variable && LITERAL.contains(last),
         [] => false,
     }
+}
+
+/// Returns true if a text is nothing but a variable.
+fn is_variable(text: &str) -> bool {
+    let is_name = |name: &str| {
+        name.starts_with(|c: char| c.is_ascii_alphabetic())
+            && name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')
+    };
+    let braced = text.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
+    let bare = text.strip_prefix('$').filter(|name| !name.contains(char::is_lowercase));
+
+    braced.or(bare).is_some_and(is_name) || variables(text).eq([text])
 }
 
 /// Returns the variables in a text, in the forms of `envsubst`, Flux and Argo CD's Vault plugin.
@@ -174,7 +186,8 @@ fn texts(object: &Value) -> Vec<(Vec<&str>, String)> {
     let mut all = Vec::new();
     collect(object, &[], &mut all);
     for (_, text) in all.iter_mut().filter(|(path, _)| is_secret(object) && path[0] == "data") {
-        if let Ok(bytes) = BASE64.decode(text.as_bytes()) {
+        // Kustomize breaks long values into lines.
+        if let Ok(bytes) = BASE64.decode(text.replace(['\r', '\n'], "").as_bytes()) {
             *text = String::from_utf8_lossy(&bytes).into_owned();
         }
     }

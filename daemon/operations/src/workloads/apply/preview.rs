@@ -11,7 +11,8 @@ use verbund_texts::{listed, t};
 use super::{Applied, How, RequestedChanges};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
-use crate::documents::document::fixed;
+use crate::documents::document::{Described, fixed};
+use crate::workloads::prepare::ready;
 use crate::workloads::rollout;
 use crate::workloads::volumes::{self, MissingVolumes};
 
@@ -52,7 +53,7 @@ pub async fn preview<'a>(
 
     let mut notes = Vec::new();
     for described in requested.workloads() {
-        notes.extend(check_release(client, &described.workload, &how).await?);
+        notes.extend(check_release(client, described, &how).await?);
     }
 
     // A plan can fail where the documents succeed together, so none is made without need.
@@ -70,9 +71,10 @@ pub async fn preview<'a>(
 /// agent would ignore the workload's hold.
 async fn check_release(
     client: &Client,
-    workload: &Workload,
+    described: &Described,
     how: &How<'_>,
 ) -> Result<Option<String>, Failure> {
+    let workload = &described.workload;
     let (name, is_held) = (&workload.name, !workload.spec.hold.is_empty());
     if how.pace.is_some_and(|pace| pace.one_by_one) {
         if is_held {
@@ -82,6 +84,7 @@ async fn check_release(
             let problem = t!("rollout-format", format = RELEASES);
             return Err(Failure::new(problem).remedy(t!("client-format-remedy")));
         }
+        rollout::check_first_step(client, &ready(client, described, &how.secrets).await?).await?;
     }
     if client.is_signed_in() {
         let now = client.named::<Workload>(Kind::Workload, name.as_str()).await?;

@@ -1,6 +1,7 @@
 //! A job changes production only under a standard change, and never in a freeze.
 
 use serde_json::json;
+use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
     ChangeKind, Coverage, FenceLevel, Mode, Stage, UserRole, WorkloadSpec,
 };
@@ -73,15 +74,39 @@ fn release_needs_an_open_change_that_covers_releases() {
 fn job_cannot_release_in_a_freeze_or_lift_it() {
     let (mut scene, job) = Scene::with_job(Stage::Production);
     scene.market.provide(open("freigabe", Some(Coverage::Releases)));
-    let freezes =
-        json!({ "freezes": [{ "from": "2020-01-01", "to": "2099-01-01", "reason": "Wahl" }] });
-    let maintenance = serde_json::from_value(freezes).unwrap();
-    let frozen = workload("b", None, WorkloadSpec { maintenance, ..version(1, Stage::Production) });
+    let frozen = |from: &str| {
+        let freezes =
+            json!({ "freezes": [{ "from": from, "to": "2099-01-01", "reason": "Wahl" }] });
+        let maintenance = serde_json::from_value(freezes).unwrap();
+        workload("b", None, WorkloadSpec { maintenance, ..version(1, Stage::Production) })
+    };
 
-    scene.expect_refused(&job, frozen.clone(), "release_in_freeze");
-    scene.market.provide(frozen);
+    scene.expect_refused(&job, frozen("2020-01-01"), "release_in_freeze");
+    scene.market.provide(frozen("2020-01-01"));
     scene.expect_refused(&job, release(2, Stage::Production), "release_in_freeze");
     scene.market.provide(release(2, Stage::Production));
+
+    scene.market.scenario.federation.act(&job, frozen("2098-01-01"));
+    scene.expect_refused(&job, release(2, Stage::Production), "release_drops_freeze");
+}
+
+#[test]
+fn step_of_an_order_is_not_a_release() {
+    let mut scene = Scene::new();
+    scene.market.activate(&[]);
+    scene.market.step(scene.market.changing("17.1", "m"));
+    scene.market.step(OrderStep::Approve {});
+    scene.market.provide(workload("b", Some("kost"), version(9, Stage::Production)));
+
+    let provider = scene.sign_in(&[UserRole::CloudServiceAnbieter]);
+    let refuse = Command::Order {
+        name: name("db"),
+        step: OrderStep::Refuse { reason: "no room".to_owned() },
+    };
+    scene.market.scenario.federation.act(&provider, refuse);
+
+    let state = &scene.market.scenario.federation.state;
+    assert_eq!(state.workload(&name("db")).unwrap().value.spec, version(0, Stage::Production));
 }
 
 #[test]

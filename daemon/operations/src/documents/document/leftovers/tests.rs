@@ -24,6 +24,7 @@ fn ciphertext_is_refused_in_every_form_and_not_shown() {
         json!({ "stringData": { "password": cipher } }),
         json!({ "data": { "password": cipher } }),
         json!({ "data": { "password": BASE64.encode(cipher.as_bytes()) } }),
+        json!({ "data": { "password": data_encoding::BASE64_MIME.encode(cipher.repeat(2).as_bytes()) } }),
     ] {
         let text = refusal("Secret", more);
         assert!(
@@ -61,7 +62,9 @@ fn variable_is_refused_where_nothing_expands_it() {
         let text = refusal("Pod", json!({ "spec": { "containers": [{ "image": image }] } }));
         assert!(text.contains("spec.containers.image") && text.contains(image), "{text}");
     }
-    for password in ["${DB_PASSWORD}", "<path:kv/data/db#password>"] {
+    for password in
+        ["${DB_PASSWORD}", "$DB_PASSWORD", "${db_password}", "<path:kv/data/db#password>"]
+    {
         assert!(refusal("Secret", json!({ "stringData": { "p": password } })).contains(password));
     }
 }
@@ -73,7 +76,7 @@ fn variables_of_shells_and_programs_pass_in_silence() {
     let all = [
         object("Pod", json!({ "spec": { "containers": [container] } })),
         object("ConfigMap", json!({ "data": { "host": "$host", "run.sh": "echo ${A}" } })),
-        object("Secret", json!({ "stringData": { "password": "pa$$w{{rd${" } })),
+        object("Secret", json!({ "stringData": { "password": "pa$$w{{rd${", "other": "$ecret" } })),
     ];
     assert_eq!((check(&all), doubts(&all, "web")), (Ok(()), Vec::new()));
 }
