@@ -12,8 +12,6 @@ use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
 };
 
-use crate::rollout::Release;
-
 /// The task of the agent for a copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
@@ -66,6 +64,16 @@ pub struct DesiredCopy {
     /// `None` from a daemon of an earlier release, and for an agent of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release: Option<Release>,
+}
+
+/// The version that a copy should run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Release {
+    /// Log index of the last change of the workload, or of a secret that it names.
+    pub version: u64,
+    /// True if the copy was active before that, and keeps its objects as they are.
+    pub is_held: bool,
 }
 
 /// The files and Secrets that follow a workload.

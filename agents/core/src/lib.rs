@@ -77,7 +77,7 @@ pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
 pub use desired::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
-    Measuring, SealedCopy, SecretContent, SecretText,
+    Measuring, Release, SealedCopy, SecretContent, SecretText,
 };
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured, ObjectPage};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
@@ -90,5 +90,5 @@ pub use observed::{NamespaceState, Observed, ObservedCopy, ObservedObject, Obser
 pub use question::{AgentAnswer, Clearing, Question};
 pub use reconcile::{Given, Right, keys, reconcile};
 pub use render::Context;
-pub use rollout::{Release, Rollout};
+pub use rollout::Rollout;
 pub use settings::{PullPolicy, Settings};

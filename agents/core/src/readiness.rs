@@ -124,6 +124,9 @@ fn deployment(live: &Value) -> Readiness {
     }
 
     let (all, available) = (number(status, "replicas"), number(status, "availableReplicas"));
+    if all > updated && available < all {
+        return Readiness::Waiting("old replicas stay until new ones are available".to_owned());
+    }
     if all > updated {
         return Readiness::Waiting(format!("{} old replicas are still stopping", all - updated));
     }

@@ -9,16 +9,6 @@ use crate::observed::ObservedCopy;
 use crate::reconcile::{OwnObjects, is_held, is_paused};
 use crate::{names, readiness};
 
-/// The version that a copy should run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Release {
-    /// Log index of the last change of the workload, or of a secret that it names.
-    pub version: u64,
-    /// True if the copy was active before that, and keeps its objects as they are.
-    pub is_held: bool,
-}
-
 /// The progress of an active copy towards one version of its workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -46,7 +36,14 @@ impl Rollout {
         } else {
             unproven(copy, observed).filter(|_| phase == CopyPhase::Ready)
         };
-        let phase = reason.map_or(phase, |reason| CopyPhase::Starting { reason });
+        let phase = match (reason, phase) {
+            (Some(reason), _) => CopyPhase::Starting { reason },
+            // The pods of a broken release fill the quota until its repair has stopped them.
+            (None, CopyPhase::Failed { reason }) if reason.contains("exceeded quota") => {
+                CopyPhase::Starting { reason }
+            }
+            (None, phase) => phase,
+        };
         Some(Self { version: release.version, epoch: copy.epoch, phase })
     }
 }

@@ -473,11 +473,9 @@ pub enum Command {
         /// Name of the exception.
         name: ExceptionName,
     },
-    /// A Softwarebetreiber opens a standard change. Until it is closed, the workload's automatic
-    /// moves use it, or the releases of jobs.
+    /// A Softwarebetreiber opens a standard change. Automatic moves or releases use it until it ends.
     OpenChange {
-        /// Name of the change. Names that begin with `chg-` or `inc-` are reserved for the
-        /// federation.
+        /// Name of the change. The beginnings `chg-` and `inc-` are reserved for the federation.
         name: TicketName,
         /// Name of the workload.
         workload: WorkloadName,
@@ -489,8 +487,7 @@ pub enum Command {
         #[schemars(with = "Coverage")]
         covers: Option<Coverage>,
     },
-    /// A Softwarebetreiber closes a standard change that is no longer needed, or an emergency
-    /// change after its review.
+    /// A Softwarebetreiber closes a standard change, or an emergency change after its review.
     CloseChange {
         /// Name of the change.
         name: TicketName,

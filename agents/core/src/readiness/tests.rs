@@ -31,7 +31,8 @@ fn deployment_waits_for_all_replicas() {
     assert_eq!(of_kind("apps/v1/Deployment", live(4, 2, 2, 2)), Readiness::Ready);
     assert!(waits("apps/v1/Deployment", live(5, 2, 2, 2)).contains("waiting for its controller"));
     assert_eq!(waits("apps/v1/Deployment", live(4, 1, 2, 2)), "1 of 2 replicas are updated");
-    assert_eq!(waits("apps/v1/Deployment", live(4, 2, 3, 2)), "1 old replicas are still stopping");
+    assert_eq!(waits("apps/v1/Deployment", live(4, 2, 3, 3)), "1 old replicas are still stopping");
+    assert!(waits("apps/v1/Deployment", live(4, 2, 3, 2)).contains("until new ones are available"));
     assert_eq!(waits("apps/v1/Deployment", live(4, 2, 2, 1)), "1 of 2 replicas are available");
 
     let mut failing = live(4, 0, 0, 0);

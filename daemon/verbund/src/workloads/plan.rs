@@ -200,6 +200,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
         (plan.secrets.renew_secrets, " --renew-secrets"),
     ];
     let flags: String = flags.into_iter().filter_map(|(said, flag)| said.then_some(flag)).collect();
-    let command = format!("verbund apply {}{flags} --plan {}", plan.of.files, one.id);
+    let org = plan.of.organisation.as_ref().map_or_else(String::new, |org| format!(" --org {org}"));
+    let command = format!("verbund apply {}{org}{flags} --plan {}", plan.of.files, one.id);
     text + &format!("  {}\n", t!("plan-apply", command = command))
 }

@@ -1,8 +1,9 @@
 //! Held copies, the progress of a roll-out, and namespaces that are handed over.
 
 use super::*;
+use crate::desired::Release;
 use crate::object::Origin;
-use crate::rollout::{Release, Rollout};
+use crate::rollout::Rollout;
 
 /// Returns a copy with one more object and another image than [`bodies`].
 fn second_version(epoch: u64, is_held: bool) -> DesiredCopy {

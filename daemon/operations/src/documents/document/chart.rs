@@ -91,7 +91,7 @@ impl Chart {
         let mut arguments =
             vec![word("template"), word(release), chart, word("--namespace"), word(workload)];
         let values = self.copy_values(directory, desk.path())?;
-        arguments.extend(values.iter().flat_map(|file| [word("--values"), file.as_os_str()]));
+        arguments.extend(values.iter().flat_map(|(_, file)| [word("--values"), file.as_os_str()]));
         arguments.extend([word("--include-crds"), word("--skip-tests")]);
         // A schema can refer to others by URL, and helm would fetch them.
         arguments.push(word("--skip-schema-validation"));
@@ -100,8 +100,13 @@ impl Chart {
         let apis = version::api_versions(wanted, clusters);
         arguments.extend(apis.iter().flat_map(|api| [word("--api-versions"), word(api)]));
 
+        let with_names = |text: String| {
+            values
+                .iter()
+                .fold(text, |text, (name, file)| text.replace(&*file.to_string_lossy(), name))
+        };
         let rendered = || {
-            let text = helm.run(desk.path(), &arguments)?;
+            let text = helm.run(desk.path(), &arguments).map_err(with_names)?;
             apply::parse(&self.path, &text).map_err(|error| error.to_string())
         };
         let (objects, again) = (rendered()?, rendered()?);
@@ -111,8 +116,8 @@ impl Chart {
         Ok(finished(objects, &label, &copied.digest)?.into_iter().zip(volatile).collect())
     }
 
-    /// Writes all values into `desk`, and returns their files in order. Helm merges them.
-    fn copy_values(&self, directory: &Path, desk: &Path) -> Result<Vec<PathBuf>, String> {
+    /// Writes all values into `desk`, and returns their names and files in order. Helm merges them.
+    fn copy_values(&self, directory: &Path, desk: &Path) -> Result<Vec<(String, PathBuf)>, String> {
         let mut texts = Vec::new();
         for name in &self.value_files {
             let text = verbund_client::read_argument(&directory.join(name), MAX_VALUES);
@@ -130,7 +135,7 @@ impl Chart {
             let path = desk.join(format!("values-{number}.yaml"));
             std::fs::write(&path, text)
                 .map_err(|error| t!("chart-desk", reason = error.to_string()))?;
-            Ok(path)
+            Ok((name.to_owned(), path))
         };
         texts.into_iter().enumerate().map(copy).collect()
     }

@@ -226,8 +226,11 @@ impl<'a> Waiter<'a> {
     }
 
     fn note(&mut self, cluster: &ClusterName, step: Step) {
-        let is_known = |known: &Step| {
-            *known == step || matches!((known, &step), (Step::Ready { .. }, Step::Ready { .. }))
+        // Each step is a new version for the copies that are ready already.
+        let is_known = |known: &Step| match (known, &step) {
+            (Step::Ready { .. }, Step::Ready { .. }) => true,
+            (Step::Ready { .. }, Step::Waits { reason }) => *reason == t!("rollout-unchecked"),
+            _ => *known == step,
         };
         if !self.shown.get(cluster).is_some_and(is_known) {
             (self.show)(cluster, &step);
