@@ -168,7 +168,9 @@ impl Client {
             }
         };
 
-        if cached.not_after < super::write::now().saturating_add(LEAST_LIFE) {
+        // The certificate of a sign-in ends with it, so a new one would not last longer.
+        let least = if self.is_signed_in() { 0 } else { LEAST_LIFE };
+        if cached.not_after < super::write::now().saturating_add(least) {
             return Ok(None);
         }
         Ok(Some(cached))

@@ -9,6 +9,7 @@ use ::http::header::CONTENT_TYPE;
 use hyper::body::Bytes;
 use serde::de::DeserializeOwned;
 use verbund_agent_core::{LogQuery, Question};
+use verbund_api::ProblemKind;
 use verbund_api::wire::{
     Answers, ReportAnswer, ReportQuery, VERBUND_ASKED, question_bytes, write_asked,
 };
@@ -72,7 +73,9 @@ impl Client {
             let http = self.reader().await?;
             let Some((key, login)) = self.asker()? else {
                 if logged_in_again {
-                    return Err(Failure::new(t!("asking-no-key")));
+                    return Err(
+                        Failure::new(t!("asking-no-key")).of_kind(ProblemKind::Unauthenticated)
+                    );
                 }
                 logged_in_again = true;
                 self.log_out().await?;

@@ -263,6 +263,17 @@ async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()>
     )?;
     ensure!(revision()? == sealed, "a refused job has sealed a secret");
 
+    let soon = std::time::UNIX_EPOCH.elapsed()?.as_secs() + 25;
+    let short = provider.token(
+        &json!({}),
+        &json!({ "aud": audience, "sub": "job", "project_id": "4711", "exp": soon }),
+    )?;
+    Job::new(&audience, &short)?.expect(
+        &team.release("start=600000", "--one-by-one")?,
+        7,
+        "Run the job again",
+    )?;
+
     let used = token("4711", &audience)?;
     let bearer = format!("Host: x\r\nAuthorization: Bearer {used}\r\n");
     let status = || {

@@ -25,21 +25,21 @@ enum Tool {
 
 pub async fn check(trial: &mut Trial) -> Result<()> {
     trial.federation.cluster(1)?.offer_volumes(8, 1).await?;
-    let work = tempfile::tempdir()?;
+    let work = trial.repository.with_file_name("argocd");
+    fs::create_dir(&work)?;
     let script = format!(
         "exec {} \"$KUBECONFIG\" .",
         tree::path("chaos-tests/sites/pipeline/argocd").display()
     );
-    let argo = Process::spawn(
-        "Argo CD",
-        &mut trial.shell(work.path(), &script)?,
-        &work.path().join("log"),
-    )?;
+    let argo = Process::spawn("Argo CD", &mut trial.shell(&work, &script)?, &work.join("log"))?;
+    until_blocking("Argo CD", WAIT_TIMEOUT, || {
+        ensure!(argo.log_tail().lines().any(|line| line == "ready"), "{}", argo.log_tail());
+        Ok(())
+    })?;
 
     // It runs on afterwards, to show that it has let go.
     let moved = move_in(trial, Tool::ArgoCd, "akten", "{parallel: {copies: 1}}");
-    argo.terminate(WAIT_TIMEOUT)?;
-    moved?;
+    moved.and(argo.terminate(WAIT_TIMEOUT))?;
     move_in(trial, Tool::Helm, "archiv", "{exclusive: {fence: guard}}")
 }
 
