@@ -81,9 +81,12 @@ impl World {
             self.end_pods(workload, GRACE, |pod| surplus.contains(&pod.name));
         }
 
-        if ready >= wanted {
-            self.end_pods(workload, GRACE, |pod| pod.maker == *maker && pod.revision != revision);
-        }
+        // As in Kubernetes, only pods that serve wait for their successors.
+        let is_spare =
+            |pod: &Pod| ready >= wanted || !matches!(pod.stage, Stage::Ready | Stage::Done);
+        self.end_pods(workload, GRACE, |pod| {
+            pod.maker == *maker && pod.revision != revision && is_spare(pod)
+        });
         if unscheduled > 0 {
             self.schedule(workload, maker);
         }

@@ -26,6 +26,9 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     ]);
 
     table.fact(t!("column-mode"), mode(&spec.mode));
+    if !spec.hold.is_empty() {
+        table.row(vec![t!("workload-held"), listed(&spec.hold)]);
+    }
     let standby = spec
         .standby
         .map_or_else(|| t!("workload-no-standby"), |standby| standby.distance.to_string());

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use verbund_kit::identity_provider::IdentityProvider;
 use verbund_kit::job::{Job, USER};
 use verbund_kit::web::Message;
-use verbund_kit::{Federation, Portal, Process, Settings};
+use verbund_kit::{Federation, Portal, Process, Settings, Signal};
 use verbund_testbed::until_blocking;
 
 const PATIENCE: Duration = Duration::from_secs(90);
@@ -128,9 +128,10 @@ async fn broken_release_stops_at_the_first_cluster() -> Result<()> {
     team.expect(&format!("apply {} --one-by-one", team.file(&[fewer])?), 1, "also stops")?;
 
     team.expect(&team.release("fail", "--one-by-one --wait=3s")?, 3, "keeps running at s3-1")?;
-    ensure!(team.hold()? == json!(["s3-1"]));
+    team.expect("describe workload kfz", 0, "earlier version held at")?;
+    team.expect(&format!("plan {}", team.file(&[kfz("fail")])?), 5, "all held clusters at once")?;
     team.until_ready(&["s3-1"])?;
-    team.expect(&team.release("fail", "--one-by-one --wait=2s")?, 3, "s2-1: ")?;
+    team.expect(&team.release("fail", "--one-by-one --wait 2s -o json")?, 3, "\"ready\": false")?;
     team.until_ready(&["s3-1"])?;
 
     team.expect(&team.release("start=1", "--one-by-one")?, 0, "s3-1  ready after")?;
@@ -151,6 +152,10 @@ async fn next_job_repairs_what_a_killed_one_or_a_lost_site_has_left() -> Result<
 
     team.begin("start=600000", "s2-1")?.kill()?;
     ensure!(team.hold()? == json!(["s3-1"]));
+    let mut interrupted = team.begin("start=600002", "s2-1")?;
+    interrupted.signal(Signal::INT)?;
+    ensure!(interrupted.wait(PATIENCE)?.code() == Some(7), "{}", interrupted.log_tail());
+
     let mut earlier = team.begin("start=600001", "s2-1")?;
     team.expect(&team.release("start=2", "--one-by-one")?, 0, "s3-1  ready after")?;
     ensure!(

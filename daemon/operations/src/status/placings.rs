@@ -64,7 +64,9 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
 
-    all.extend(held(&lists.parts(Kind::Workload, &["hold"]).await?, verbund_client::now()));
+    // Without a field that every workload has, most would have no `spec`.
+    let workloads = lists.parts(Kind::Workload, &["organisation", "hold"]).await?;
+    all.extend(held(&workloads, verbund_client::now()));
 
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
@@ -590,6 +592,17 @@ mod tests {
         let found = of(&[fenced], &clusters, &silences);
         let command = "verbund cluster confirm-stopped kfz --cluster nord-a --epoch 7";
         assert!(found.len() == 1 && found[0].text.contains(command), "{found:?}");
+    }
+
+    #[test]
+    fn hold_is_reported_after_an_hour() {
+        let time = "1970-01-01T00:00:00Z";
+        let workload = json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "spec": { "hold": ["nord-a"] }, "status": {},
+            "metadata": { "name": "kfz", "resourceVersion": 1, "created": time, "changed": time } });
+        let all = [Arc::new(serde_json::from_value(workload).unwrap())];
+
+        assert_eq!(held(&all, HELD_MS - 1).count(), 0);
+        assert!(held(&all, HELD_MS).next().unwrap().text.contains("nord-a"));
     }
 
     #[test]

@@ -38,6 +38,8 @@ pub struct Planned {
     pub id: Hash,
     /// Names of the Secrets among the manifests.
     pub secrets: Vec<String>,
+    /// True if those of an existing workload would be sealed again.
+    pub seals_again: bool,
     /// The fields of its description that would change.
     pub fields: Vec<Changed>,
     /// Where it runs now.
@@ -80,6 +82,7 @@ pub async fn plan_one(
         planned_gaps(client, &described.workload, ready.now.as_ref(), &dry.plan.placement).await?;
     let broken = rules::check_manifests(client, &described.workload, &dry.plan.placement).await?;
     Ok(Planned {
+        seals_again: ready.now.is_some() && ready.has_new_secrets(),
         workload: ready.workload,
         id,
         secrets: ready.secrets,

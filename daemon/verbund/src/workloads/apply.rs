@@ -91,7 +91,7 @@ pub struct Apply {
     pub urgency: Urgency,
     #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::EmptyVolumes, Loss::DataLoss]))]
     pub accept: Vec<Loss>,
-    #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, conflicts_with = "dry_run")]
+    #[arg(long, value_name = "TIME", num_args = 0..=1, conflicts_with = "dry_run")]
     pub wait: Option<Option<Span>>,
     #[arg(long, conflicts_with_all = ["plan", "dry_run"])]
     pub one_by_one: bool,
@@ -212,10 +212,13 @@ async fn follow(
             };
             say(&format!("  {name}  {cluster}  {}", clean_line(&text)));
         };
-        if let Err(failure) = rollout::follow(client, name, *version, pace, &mut show).await {
-            say(&verbund_view::clean_text(&failure.to_string()));
-            report.exit = worse(report.exit, failure.exit());
-        }
+        let result = tokio::select! {
+            result = rollout::follow(client, name, *version, pace, &mut show) => result,
+            _ = tokio::signal::ctrl_c() => {
+                Err(Failure::new(t!("rollout-interrupted", workload = name.as_str())).exit_with(Exit::Unknown))
+            }
+        };
+        report.add_wait(name, result);
     }
 }
 
@@ -294,6 +297,19 @@ impl<'a> Report<'a> {
         }
 
         if self.app.output.format() == Format::Table { print(&table.render()) } else { Ok(()) }
+    }
+
+    fn add_wait(&mut self, workload: &WorkloadName, result: Result<(), Failure>) {
+        let name = format!("{}/{workload}", Kind::Workload.plural());
+        for value in self.values.iter_mut().filter(|value| value["resource"] == name) {
+            value["ready"] = result.is_ok().into();
+            value["problem"] = json!(result.as_ref().err().map(Failure::problem));
+        }
+
+        if let Err(failure) = result {
+            say(&verbund_view::clean_text(&failure.to_string()));
+            self.exit = worse(self.exit, failure.exit());
+        }
     }
 
     fn end(self) -> Result<Exit, Failure> {

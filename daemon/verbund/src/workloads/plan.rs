@@ -14,6 +14,7 @@ use verbund_machine::planner::Lack;
 use verbund_model::resource::Waiting;
 use verbund_model::view::Kind;
 use verbund_operations::action::Risk as _;
+use verbund_operations::shell::quoted;
 use verbund_operations::workloads::plan::{Changed, Planned, lines, plan_one};
 use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{placing, prune};
@@ -141,9 +142,19 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     let (name, dry) = (one.workload.name.to_string(), &one.dry);
     let mut text = paint.paint(Tone::Strong, &t!("plan-workload", workload = name.as_str())) + "\n";
     text += &differences(&one.fields);
+    if one.seals_again {
+        text += &format!("  {}\n", t!("plan-secrets-again"));
+    }
+    if one.workload.spec.hold.is_empty() && one.fields.iter().any(|one| one.field == "spec.hold") {
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &t!("plan-ends-hold")));
+    }
 
     if !dry.plan.changed {
-        let stays = if one.fields.is_empty() { t!("plan-stays") } else { t!("plan-place-stays") };
+        let stays = if one.fields.is_empty() && !one.seals_again {
+            t!("plan-stays")
+        } else {
+            t!("plan-place-stays")
+        };
         text += &format!("  {stays}\n");
     }
     for row in difference(one.before.as_ref(), &dry.plan.placement).painted(paint).lines() {
@@ -201,6 +212,8 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     ];
     let flags: String = flags.into_iter().filter_map(|(said, flag)| said.then_some(flag)).collect();
     let org = plan.of.organisation.as_ref().map_or_else(String::new, |org| format!(" --org {org}"));
-    let command = format!("verbund apply {}{org}{flags} --plan {}", plan.of.files, one.id);
+    let prune: String =
+        plan.prune.patterns.iter().map(|one| format!(" --prune {}", quoted(one))).collect();
+    let command = format!("verbund apply {}{org}{flags}{prune} --plan {}", plan.of.files, one.id);
     text + &format!("  {}\n", t!("plan-apply", command = command))
 }

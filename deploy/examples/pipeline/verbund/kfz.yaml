@@ -6,5 +6,5 @@ spec:
   mode: {parallel: {copies: 2}}
   stopBudget: 10s
   failover: automatic
-  names: [{host: kfz.dvc.example}]
+  names: [{host: kfz.dvc.example}]      # needs a DNS zone of the federation
   manifestFiles: [../overlays/production]
