@@ -205,7 +205,7 @@ async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> 
 
     let said = team.expect(&format!("apply {left} {prune} --accept data-loss --wait"), 0, "")?;
     let deleted: Vec<&str> = said.lines().filter(|line| line.ends_with("deleted")).collect();
-    ensure!(deleted.len() == 2 && !said.contains("other"), "{said}");
+    ensure!(deleted.len() == 2 && !said.contains("workloads/other"), "{said}");
 
     let change = json!({ "apiVersion": "verbund.de/v1", "kind": "Change", "metadata": { "name": "a" },
         "spec": { "workload": "other", "description": "Releases", "covers": "releases" } });

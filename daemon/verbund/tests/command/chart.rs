@@ -278,7 +278,11 @@ fn charts_with_helm_hooks_are_rejected() {
         "templates/migrate.yaml",
         "apiVersion: batch/v1\nkind: Job\nmetadata: {name: migrate, annotations: {helm.sh/hook: 'pre-upgrade'}}\n",
     );
-    scene.assert_rejected(&["Job migrate", "pre-upgrade"]);
+
+    let said =
+        Said::from(scene.command("en").env("VERBUND_HELM", helm().unwrap()).output().unwrap())
+            .expect(1);
+    assert!(said.talk.contains("Job migrate is a hook (pre-upgrade)"), "{}", said.all());
 }
 
 /// A chart's schema may refer to URLs, which helm would fetch.

@@ -18,6 +18,9 @@ use crate::monitoring::promtool;
 /// Files that the manual tells its readers to copy.
 const COPIED: [&str; 1] = ["deploy/demo/postgresql/template.yaml"];
 
+/// The page that begins with an application in a real cluster. `verbund-e2e pipeline` follows it.
+const NEEDS_CLUSTER: &str = "moving-in.md";
+
 /// A block of YAML. Its first line names its file.
 #[derive(Debug)]
 struct Example {
@@ -205,7 +208,9 @@ fn every_example_is_applied_in_order() {
         fs::copy(repository(path), reader.path(path.rsplit('/').next().unwrap())).unwrap();
     }
 
-    pages("en").iter().for_each(|examples| reader.read_page(examples));
+    let mut all = pages("en");
+    all.retain(|examples| examples[0].page != NEEDS_CLUSTER);
+    all.iter().for_each(|examples| reader.read_page(examples));
 
     let Reader { federation, workloads, .. } = &reader;
     assert!(workloads.len() >= 5, "{:?}", workloads.keys());

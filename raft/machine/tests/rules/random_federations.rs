@@ -52,7 +52,11 @@ fn replicas_agree_in_the_latest_format() {
 }
 
 fn run(format: u32) {
-    runs::run("random_federations", format, CASES, &LEAST, |run, counts| {
+    // A further session then ends the oldest, so too many of them are rare.
+    let mut least = LEAST;
+    least[2].1 -= usize::from(format >= verbund_machine::RELEASES);
+
+    runs::run("random_federations", format, CASES, &least, |run, counts| {
         World::new(run).run(run.cases, counts)
     });
 }

@@ -106,7 +106,8 @@ fn step_of_an_order_is_not_a_release() {
     scene.market.scenario.federation.act(&provider, refuse);
 
     let state = &scene.market.scenario.federation.state;
-    assert_eq!(state.workload(&name("db")).unwrap().value.spec, version(0, Stage::Production));
+    assert_eq!(state.workload(&name("db")).unwrap().value.spec, ordered_spec());
+    assert_eq!(ordered_spec().requirements.stage, Stage::Production);
 }
 
 #[test]
