@@ -46,10 +46,13 @@ fn workload_reads_manifests_from_files() {
 #[test]
 fn remote_chart_is_refused_with_instructions() {
     let mut spec = spec();
-    for path in ["oci://registry.example/charts/amt", "https://charts.example/amt-1.0.0.tgz"] {
+    for (path, advice) in [
+        ("oci://registry.example/charts/amt", "needs a version"),
+        ("https://charts.example/amt-1.0.0.tgz", "helm pull https://charts.example/amt-1.0.0.tgz"),
+    ] {
         spec["chart"] = json!({ "path": path });
         let error = workload("amt", spec.clone(), origin(Path::new("."))).unwrap_err();
-        assert!(error.contains(&format!("helm pull {path}")) && error.contains(".tgz"), "{error}");
+        assert!(error.contains(advice), "{error}");
     }
 }
 
