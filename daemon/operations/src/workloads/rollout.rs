@@ -27,6 +27,8 @@ use crate::workloads::silence::Silences;
 
 /// How long an agent may take to answer. The site may be lost without the log knowing it yet.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long name servers may take to learn that a copy is ready.
+const NAME_UPDATE: Duration = Duration::from_secs(1);
 
 /// How `apply` waits for workloads.
 #[derive(Clone, Copy, Debug)]
@@ -54,6 +56,11 @@ pub async fn follow(
         }
         if !pace.one_by_one || workload.spec.hold.is_empty() {
             return Ok(());
+        }
+
+        // Resolvers may still send everybody to the copies that come next.
+        if let Some(ttl) = workload.spec.names.iter().map(|name| name.ttl).max() {
+            tokio::time::sleep(Duration::from_secs(ttl.into()) + NAME_UPDATE).await;
         }
 
         let mut waiting = in_order(client, &workload).await?;

@@ -24,6 +24,7 @@ rollout-held = zurückgehalten: behält seine Version
 rollout-lost = übersprungen: sein Standort ist ausgefallen
 rollout-silent = sein Agent antwortet nicht
 rollout-unchecked = sein Agent hat diese Version noch nicht angewendet
+rollout-unreported = wartet, bis der Verbund weiß, dass sie bereit ist
 rollout-moves = es zieht nach { $cluster } um
 rollout-failed = { $workload } ist in dieser Version gescheitert: { $reason }
 rollout-late = { $workload } ist nach { $seconds } s nicht bereit: { $reason }

@@ -24,6 +24,7 @@ rollout-held = held: it keeps its version
 rollout-lost = skipped: its site is lost
 rollout-silent = its agent does not answer
 rollout-unchecked = its agent has not applied this version yet
+rollout-unreported = waiting until the federation knows that it is ready
 rollout-moves = it is moving to { $cluster }
 rollout-failed = { $workload } has failed in this version: { $reason }
 rollout-late = { $workload } is not ready after { $seconds } s: { $reason }

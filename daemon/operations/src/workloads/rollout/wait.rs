@@ -177,6 +177,10 @@ impl<'a> Waiter<'a> {
             CopyPhase::Pending => Step::Waits { reason: t!("rollout-unchecked") },
             CopyPhase::Starting { reason } => Step::Waits { reason },
             CopyPhase::Failed { reason } => Step::Failed { reason },
+            // Names follow the log. They must lead here before the next cluster begins.
+            CopyPhase::Ready if !self.held.is_empty() && copy.phase != CopyPhase::Ready => {
+                Step::Waits { reason: t!("rollout-unreported") }
+            }
             CopyPhase::Ready => Step::Ready { after: self.began.elapsed() },
         })
     }
