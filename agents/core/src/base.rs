@@ -126,12 +126,7 @@ pub fn rest(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
         { "type": "Container", "defaultRequest": AgentRequest::DEFAULT.to_value() }
     ] } });
     let deny = json!({ "spec": { "podSelector": {}, "policyTypes": ["Ingress", "Egress"] } });
-    let binding = json!({
-        "roleRef": { "apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": settings.cluster_role },
-        "subjects": [{ "kind": "ServiceAccount", "name": names::SERVICE_ACCOUNT, "namespace": workload }],
-    });
     let account = json!({ "automountServiceAccountToken": false });
-    let rbac = "rbac.authorization.k8s.io/v1";
 
     vec![
         sealed(workload, "v1", "LimitRange", names::LIMITS, limits),
@@ -144,8 +139,18 @@ pub fn rest(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
             egress(copy, settings),
         ),
         sealed(workload, "v1", "ServiceAccount", names::SERVICE_ACCOUNT, account),
-        sealed(workload, rbac, "RoleBinding", names::ROLE_BINDING, binding),
+        role_binding(workload),
     ]
+}
+
+/// Returns the binding that gives the agent's ServiceAccount its rights in the namespace.
+#[must_use]
+pub fn role_binding(workload: &str) -> Object {
+    let binding = json!({
+        "roleRef": { "apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": names::WORKLOAD_ROLE },
+        "subjects": [{ "kind": "ServiceAccount", "name": names::SERVICE_ACCOUNT, "namespace": workload }],
+    });
+    sealed(workload, "rbac.authorization.k8s.io/v1", "RoleBinding", names::ROLE_BINDING, binding)
 }
 
 /// Returns the ConfigMap from which a workload can read its epoch and its cluster.

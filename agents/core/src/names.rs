@@ -147,3 +147,5 @@ pub const SIMULATE: &str = "verbund.de/simulate";
 pub const LIMITS: &str = "verbund";
 /// Name of the RoleBinding that gives the agent's ServiceAccount its rights in a namespace.
 pub const ROLE_BINDING: &str = "verbund-agent";
+/// The ClusterRole with the rights of the agent's ServiceAccount in a workload's namespace.
+pub const WORKLOAD_ROLE: &str = "verbund-workload";

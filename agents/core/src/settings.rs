@@ -42,8 +42,6 @@ pub struct Settings {
     /// The agent's public key (P-256, SEC 1, hexadecimal), with which guards verify its answers. If
     /// empty, guards do not get a key.
     pub guard_key: String,
-    /// The ClusterRole with the rights of the agent's ServiceAccount in a workload's namespace.
-    pub cluster_role: String,
     /// The networks (CIDR) from which databases accept connections, besides their own namespace. If
     /// empty, all may connect.
     pub database_sources: Vec<String>,
@@ -58,7 +56,6 @@ impl Default for Settings {
             guard_user: Some(65532),
             guard_desk: String::new(),
             guard_key: String::new(),
-            cluster_role: "verbund-workload".to_owned(),
             database_sources: Vec::new(),
         }
     }

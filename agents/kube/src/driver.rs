@@ -111,8 +111,17 @@ impl KubeDriver {
         if namespace == NamespaceState::Absent {
             self.objects.forget(workload);
         }
-        let ObservedObjects { objects, foreign, unread } =
-            self.objects.of(workload, wanted, inside).await?;
+
+        let read = || self.objects.of(workload, wanted, inside);
+        let ObservedObjects { objects, foreign, unread } = match read().await {
+            // The namespace was handed over, or an agent ended right after it had created it.
+            Err(error) if inside && error.lacks_right() => {
+                self.objects.apply(workload, &base::role_binding(workload.as_str())).await?;
+                read().await?
+            }
+            read => read?,
+        };
+
         let pods = match &namespace {
             NamespaceState::Foreign => Vec::new(),
             NamespaceState::Absent => self.watched.ghosts(workload),

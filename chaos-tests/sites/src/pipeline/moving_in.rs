@@ -12,7 +12,9 @@ use crate::tree;
 
 const APPLICATION: &str = include_str!("../../pipeline/application.yaml");
 /// Prints what must stay: the claims, the Secret, the Service's address, and a file in each volume.
-const KEPT: &str = r#"kubectl get pvc,secret/db,service/web -o 'jsonpath={range .items[*]}{.metadata.uid} {.data}{.spec.clusterIP}{"\n"}{end}' -n $NAME
+const KEPT: &str = r#"for what in pvc 'secret/db service/web'; do
+        kubectl get $what -o 'jsonpath={range .items[*]}{.metadata.uid} {.data}{.spec.clusterIP}{"\n"}{end}' -n $NAME
+    done
     for object in deployment/web statefulset/db; do kubectl exec -n $NAME $object -c main -- cat /data/born; done"#;
 const PODS: &str = "kubectl get pods -n $NAME -o 'jsonpath={.items[*].metadata.uid}'";
 const READY: &str = "for object in deployment/web statefulset/db; do kubectl rollout status -n $NAME $object --timeout=1m; done";
