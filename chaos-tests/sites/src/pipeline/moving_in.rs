@@ -64,7 +64,8 @@ fn move_in(trial: &mut Trial, tool: Tool, name: &str, mode: &str) -> Result<()> 
         .step_by(2)
         .filter_map(|block| Some(block.split_once('\n')?.1))
         .collect();
-    let [of_argo, of_helm, document, label, retain, leave_argo, leave_helm, apply] = blocks[..]
+    let [of_argo, of_helm, document, label, retain, leave_argo, leave_helm, ask, apply] =
+        blocks[..]
     else {
         bail!("the page has other blocks than this test knows")
     };
@@ -76,17 +77,18 @@ fn move_in(trial: &mut Trial, tool: Tool, name: &str, mode: &str) -> Result<()> 
         tree::path("chaos-tests/sites/pipeline/network.yaml"),
         folder.path().join("network.yaml"),
     )?;
-    print!("{}", run(trial, &[save, label].concat())?);
+    let plan = run(trial, &[save, label].concat())?;
+    ensure!(plan.contains("+  nord-1"), "{plan}");
 
     // An agent that starts now finds a namespace for which the log has no workload.
     trial.federation.kill_agent(1)?;
     trial.federation.revive(1)?;
+    run(trial, &[retain, leave].concat())?;
     until_blocking("the agent", WAIT_TIMEOUT, || {
-        let plan = run(trial, label)?;
+        let plan = run(trial, ask)?;
         ensure!(plan.contains(" changed, "), "{plan}");
         Ok(())
     })?;
-    run(trial, &[retain, leave].concat())?;
     ensure!(run(trial, PODS)? == pods, "pods have restarted before the workload was applied");
 
     run(trial, apply)?;
