@@ -214,6 +214,9 @@ async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> 
     team.expect(&format!("plan {change}"), 5, "changes/a\n  + new")?;
     team.expect(&format!("apply {change}"), 0, "created")?;
     team.expect(&format!("plan {change}"), 0, "nothing changes")?;
+    team.expect(&format!("apply {change}"), 0, "unchanged")?;
+    team.expect("close change a", 0, "")?;
+    team.expect(&format!("apply {change}"), 1, "already exists")?;
     Ok(())
 }
 

@@ -421,7 +421,9 @@ fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, no
             }
         }
         RequestedChange::Order(..) => {}
-        RequestedChange::Commands(_) if matches!(now.kind, Kind::Exception | Kind::Change) => {}
+        RequestedChange::Commands(_) if now.kind == Kind::Exception => {}
+        RequestedChange::Commands(_)
+            if now.kind == Kind::Change && now.status["closed"] == true => {}
         RequestedChange::Commands(_) => {
             let there = commands_of(now);
             commands.retain(|command| !there.contains(command));
