@@ -30,6 +30,7 @@ use crate::workloads::guard;
 
 /// With many clients, a daemon handles a fifth more writes with it than with the allocator of
 /// glibc.
+#[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
