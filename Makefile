@@ -92,7 +92,7 @@ e2e-choices bench-choices: %-choices:
 	$(error $(if $(WHAT),unknown choice WHAT=$(WHAT),WHAT is missing))
 
 prerequisites:
-	@.ci/prerequisites
+	@.ci/install/prerequisites
 
 # Builds the binary for the demo and the tests. Building a small test as well selects the same features as `make test`, so that
 # dependencies are built only once.
@@ -115,7 +115,7 @@ dist: prerequisites
 demo_profile = $(if $(wildcard $(CARGO_TARGET_DIR)/debug/verbund),debug,demo)
 
 demo:
-	@.ci/prerequisites demo
+	@.ci/install/prerequisites demo
 	$(if $(filter debug,$(demo_profile)),$(together) --bin verbund,cargo build --locked --profile demo --package verbund --bin verbund)
 	@VERBUND=$(CARGO_TARGET_DIR)/$(demo_profile)/verbund deploy/demo/run
 
@@ -124,35 +124,35 @@ clean-demo:
 
 # With VERBUND_WITHOUT_ROOT=1, tests that need root are skipped, with a message.
 kubernetes:
-	@[ "$$VERBUND_WITHOUT_ROOT" = 1 ] || .ci/kubernetes
+	@[ "$$VERBUND_WITHOUT_ROOT" = 1 ] || .ci/install/kubernetes
 
 # Services and PostgreSQL for the testbed. Does not need root.
 postgres:
-	@.ci/postgres
+	@.ci/install/postgres
 
 # For the chart tests. Does not need root.
 helm:
-	@.ci/helm
+	@.ci/install/helm
 
 test-clients: build
 	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/clients/run
 
 # PARTS: client, focus, events, transfer, schemathesis; without it all of them.
 test-portal: build
-	@.ci/prerequisites portal
+	@.ci/install/prerequisites portal
 	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/portal/run $(PARTS)
 
 test-sign-in:
-	@.ci/prerequisites keycloak
+	@.ci/install/prerequisites keycloak
 	$(with_e2e)
-	programs=$$(.ci/keycloak) && $(e2e) sign-in "$$programs" $(if $(KEEP),--keep)
+	programs=$$(.ci/install/keycloak) && $(e2e) sign-in "$$programs" $(if $(KEEP),--keep)
 
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
 test-tools: prerequisites
-	@.ci/prerequisites tools
-	@.ci/tools $(filter spire,$(PARTS))
+	@.ci/install/prerequisites tools
+	@.ci/install/tools $(filter spire,$(PARTS))
 	$(together) --bin verbund --example certificates
-	@programs=$$(.ci/tools where) && $$programs/python/bin/python chaos-tests/tools $(CARGO_TARGET_DIR)/debug/verbund $$programs $(PARTS)
+	@programs=$$(.ci/install/tools where) && $$programs/python/bin/python chaos-tests/tools $(CARGO_TARGET_DIR)/debug/verbund $$programs $(PARTS)
 
 testbed: prerequisites kubernetes $(if $(POSTGRES),postgres)
 	$(together) --bin verbund-testbed
@@ -162,16 +162,16 @@ testbed-down:
 	@$(CARGO_TARGET_DIR)/debug/verbund-testbed down --all
 
 demo-kubernetes: prerequisites kubernetes postgres
-	@.ci/prerequisites psql
+	@.ci/install/prerequisites psql
 	$(with_e2e) --bin verbund-testbed --bin verbund-files
 	$(e2e) demo $(if $(ONCE),--once) $(if $(PORT),--port $(PORT))
 
 .PHONY: data-programs
 data-programs: prerequisites kubernetes postgres
-	@.ci/databases >/dev/null
+	@.ci/install/databases >/dev/null
 	$(with_e2e) --bin verbund-testbed
 
-test_data = $(e2e) data --programs "$$(.ci/databases)" \
+test_data = $(e2e) data --programs "$$(.ci/install/databases)" \
   $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
 
 test-data: data-programs
@@ -179,7 +179,7 @@ test-data: data-programs
 
 # The last release without the protections.
 test-data-controls: data-programs
-	old=$$(.ci/old-release 0.3) && VERBUND_BIN=$$old $(test_data) --controls
+	old=$$(.ci/install/old-release 0.3) && VERBUND_BIN=$$old $(test_data) --controls
 
 seeds = $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,))
 
@@ -188,10 +188,10 @@ chaos-data: data-programs
 
 .PHONY: application-programs
 application-programs: prerequisites kubernetes postgres
-	@.ci/databases >/dev/null
+	@.ci/install/databases >/dev/null
 	$(with_e2e) --bin verbund-testbed --bin verbund-files
 
-test_applications = $(e2e) applications --programs "$$(.ci/databases)" $(if $(KEEP),--keep)
+test_applications = $(e2e) applications --programs "$$(.ci/install/databases)" $(if $(KEEP),--keep)
 
 test-applications: application-programs
 	$(test_applications) $(if $(APPS),--apps $(APPS)) $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS))
@@ -201,14 +201,14 @@ chaos-application: application-programs
 
 test-files: prerequisites kubernetes postgres
 	$(with_e2e) --bin verbund-testbed
-	programs=$$(.ci/files) && $(e2e) files "$$programs"
+	programs=$$(.ci/install/files) && $(e2e) files "$$programs"
 
 test-fencing: prerequisites kubernetes
 	$(with_e2e)
 	$(e2e) fencing --runs $(or $(RUNS),10)
 
 test-pipeline: prerequisites kubernetes helm
-	@.ci/prerequisites keycloak image
+	@.ci/install/prerequisites keycloak image
 	$(with_e2e)
 	$(e2e) pipeline $(ONLY:%=--only %) $(RUNS:%=--runs %)
 
@@ -220,18 +220,18 @@ test-restarts: prerequisites kubernetes
 test-update: prerequisites
 	$(with_e2e)
 	for release in $(or $(FROM),0.3 0.2); do \
-	  old=$$(.ci/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
+	  old=$$(.ci/install/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
 	done
 
 rule_parts = $(or $(ONLY),clusters,images,mixed)
 
 test-rules: prerequisites kubernetes
-	CEL_GO=$$(.ci/rule-tools)/bin/cel-go cargo test --locked --workspace --test cel defaults -- --nocapture
+	CEL_GO=$$(.ci/install/rule-tools)/bin/cel-go cargo test --locked --workspace --test cel defaults -- --nocapture
 	$(with_e2e)
-	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/rule-tools)" $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/old-release 0.3)")
+	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/install/rule-tools)" $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/install/old-release 0.3)")
 
 test-charts: prerequisites kubernetes postgres helm
-	@.ci/charts
+	@.ci/install/charts
 	$(with_e2e) --bin verbund-files
 	$(e2e) charts --quiet $(or $(QUIET),300) $(ONLY:%=--only %)
 
@@ -240,7 +240,7 @@ screenshots: prerequisites
 	$(e2e) screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY)) $(if $(MANUAL),--manual)
 
 test-packages: prerequisites kubernetes helm
-	@.ci/prerequisites deb image packages
+	@.ci/install/prerequisites deb image packages
 	$(together) --bin verbund-e2e --bin verbund-files $(if $(VERBUND),,--bin verbund)
 	@VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/debug/verbund) VERBUND_FILES=$(CARGO_TARGET_DIR)/debug/verbund-files .ci/packages
 
@@ -255,12 +255,12 @@ test-long: prerequisites kubernetes helm
 chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
 
 chaos:
-	@.ci/prerequisites chaos
+	@.ci/install/prerequisites chaos
 	$(together) --bin verbund --bin verbund-chaos
 	$(CARGO_TARGET_DIR)/debug/verbund-chaos $(or $(RUNS),$(chaos_runs))
 
 chaos-controls:
-	@.ci/prerequisites chaos
+	@.ci/install/prerequisites chaos
 	@chaos-tests/chaos/controls/run $(ONLY)
 
 # Takes hours. PARTS: chaos, fuzz, tests; without it all of them.
@@ -271,14 +271,14 @@ check:
 	.ci/run
 
 advisories:
-	@.ci/prerequisites check
+	@.ci/install/prerequisites check
 	cargo deny --config .deny.toml check advisories
 
 # Daemons run without backtraces. With them, the benchmarks would measure the backtraces.
 $(bench_names:%=bench-%): export RUST_BACKTRACE = 0
 
 bench-etcd: dist
-	@.ci/kubernetes etcd
+	@.ci/install/kubernetes etcd
 	cargo build --locked --release --workspace --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund .ci/bench
 
@@ -324,21 +324,21 @@ packaged = VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/dist/verbund)
 deb image job-image: $(if $(VERBUND),,dist)
 
 deb:
-	@.ci/prerequisites deb
+	@.ci/install/prerequisites deb
 	@$(packaged) deploy/debian/build $(packages)
 
 image:
-	@.ci/prerequisites image
+	@.ci/install/prerequisites image
 	@cargo build --quiet --locked --profile dist --package verbund-files
 	@guard=$$(agents/guard/static) && $(packaged) GUARD=$$guard \
 	  VERBUND_FILES=$(CARGO_TARGET_DIR)/dist/verbund-files deploy/image/build $(packages)
 
 job-image:
-	@.ci/prerequisites image
+	@.ci/install/prerequisites image
 	@$(packaged) deploy/image/build --job $(packages) $(WITH)
 
 chart: helm
-	@$$(.ci/helm where) package --destination $(packages) deploy/chart
+	@$$(.ci/install/helm where) package --destination $(packages) deploy/chart
 
 sbom_file = $(packages)/verbund-$(shell sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml).cdx.json
 

@@ -1,4 +1,4 @@
-# Nextcloud by its makers' chart, with the charts of PostgreSQL and Redis on which it depends. `.ci/charts` downloads them.
+# Nextcloud by its makers' chart, with the charts of PostgreSQL and Redis on which it depends. `.ci/install/charts` downloads them.
 apiVersion: verbund.de/v1
 kind: Workload
 metadata: {name: nextcloud}

@@ -1,4 +1,4 @@
-# Zammad by its makers' chart, with the charts of PostgreSQL, Redis and memcached on which it depends. `.ci/charts` downloads
+# Zammad by its makers' chart, with the charts of PostgreSQL, Redis and memcached on which it depends. `.ci/install/charts` downloads
 # them.
 apiVersion: verbund.de/v1
 kind: Workload

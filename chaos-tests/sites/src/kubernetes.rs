@@ -55,13 +55,13 @@ pub(crate) async fn prepare(site: &Site, guards: Guards) -> Result<()> {
 
 /// Returns the image with the guard, rsync, stunnel, and `files`, a build of `verbund-files`.
 pub(crate) fn image_with_copier(files: &Path, more: Option<ImageFile>) -> Result<Image> {
-    let mut all = rsync_and_stunnel(&script(".ci/files", &[])?)?;
+    let mut all = rsync_and_stunnel(&script(".ci/install/files", &[])?)?;
     all.extend(ImageFile::program(files, FILES_PATH)?);
     all.push(ImageFile::copy(&build_guard()?, GUARD_PATH, 0o755));
     Image::with_files(GUARD_IMAGE, all.into_iter().chain(more))
 }
 
-/// Returns rsync and stunnel with their libraries. `programs` is the directory of `.ci/files`.
+/// Returns rsync and stunnel with their libraries. `programs` is the directory of `.ci/install/files`.
 pub fn rsync_and_stunnel(programs: &Path) -> Result<Vec<ImageFile>> {
     let program = |name, path| ImageFile::unpacked_program(programs, &programs.join(name), path);
     let mut files = program("usr/bin/rsync", "/usr/bin/rsync")?;

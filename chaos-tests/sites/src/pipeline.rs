@@ -53,7 +53,7 @@ impl Trial {
             }
         }
 
-        let tools = tree::script(".ci/pipeline-tools", &[])?.join("bin");
+        let tools = tree::script(".ci/install/pipeline-tools", &[])?.join("bin");
         let programs = [
             verbund_kit::cli::binary()?,
             verbund_kit::helm()?,

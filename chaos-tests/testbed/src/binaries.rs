@@ -11,7 +11,7 @@ pub(crate) const CNI: &str = "/usr/lib/cni";
 /// Programs that must be on the path.
 const TOOLS: [&str; 7] =
     ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
-/// The sources from which `.ci/postgres` builds, in the order in which it hashes them.
+/// The sources from which `.ci/install/postgres` builds, in the order in which it hashes them.
 const ADDITIONS: [&str; 6] = [
     include_str!("../postgres/go.mod"),
     include_str!("../postgres/go.sum"),
@@ -21,7 +21,7 @@ const ADDITIONS: [&str; 6] = [
     include_str!("../postgres/oldest/go.sum"),
 ];
 
-/// A version of Kubernetes that `.ci/kubernetes` builds.
+/// A version of Kubernetes that `.ci/install/kubernetes` builds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kubernetes {
     Newest,
@@ -71,7 +71,7 @@ impl Kubernetes {
         }
     }
 
-    /// Returns the directory of the programs. As in `.ci/kubernetes`, the hash of the Go module
+    /// Returns the directory of the programs. As in `.ci/install/kubernetes`, the hash of the Go module
     /// names it.
     fn directory(self) -> Result<PathBuf> {
         Ok(cached("kubernetes", &self.module())?.join("bin"))
@@ -91,14 +91,14 @@ fn cached(kind: &str, sources: &[&str]) -> Result<PathBuf> {
     Ok(cache.join(kind).join(&key[..16]))
 }
 
-/// Returns the path of a file that `.ci/postgres` builds or unpacks. Fails if it is missing.
+/// Returns the path of a file that `.ci/install/postgres` builds or unpacks. Fails if it is missing.
 pub(crate) fn addition(name: &str) -> Result<PathBuf> {
     let path = cached("postgres", &ADDITIONS)?.join(name);
-    ensure!(path.exists(), "the testbed lacks {}; `.ci/postgres` installs it", path.display());
+    ensure!(path.exists(), "the testbed lacks {}; `.ci/install/postgres` installs it", path.display());
     Ok(path)
 }
 
-/// Directories of the programs that `.ci/kubernetes` builds.
+/// Directories of the programs that `.ci/install/kubernetes` builds.
 #[derive(Clone, Debug)]
 pub(crate) struct Binaries {
     newest: PathBuf,
@@ -128,7 +128,7 @@ impl Binaries {
         }
         if !missing.is_empty() {
             bail!(
-                "the testbed lacks {}; `.ci/kubernetes` (or `make testbed`) installs it",
+                "the testbed lacks {}; `.ci/install/kubernetes` (or `make testbed`) installs it",
                 missing.join(", ")
             );
         }
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn directories_match_the_build_script() {
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/kubernetes");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/install/kubernetes");
         for (kubernetes, arguments) in
             [(Kubernetes::Newest, &["where"][..]), (Kubernetes::Oldest, &["where", "oldest"])]
         {
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn directory_of_additions_matches_its_script() {
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/postgres");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/install/postgres");
         let said = crate::command::run(Command::new(script).arg("where")).unwrap();
         assert_eq!(Path::new(said.trim()), cached("postgres", &ADDITIONS).unwrap());
     }

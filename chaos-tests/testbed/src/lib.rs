@@ -32,8 +32,8 @@
 //! **Sites alternate between two versions of Kubernetes.** The first site runs the newest, the
 //! second the oldest that is supported, and so on.
 //!
-//! It needs root, Linux with nftables, and the programs that `.ci/kubernetes` installs and builds.
-//! [`Site::start_services`] and [`Site::install_postgres`] also need those of `.ci/postgres`.
+//! It needs root, Linux with nftables, and the programs that `.ci/install/kubernetes` installs and builds.
+//! [`Site::start_services`] and [`Site::install_postgres`] also need those of `.ci/install/postgres`.
 //!
 //! **Never in this crate**: knowledge of Verbund. Only the tests know daemons, agents and
 //! workloads.

@@ -3,7 +3,7 @@
 //! unpacks.
 //!
 //! Expected: refused, and nothing is written outside. Randomly altered charts do not write anything
-//! either. The test uses the real helm, which `.ci/helm` builds. Links and limits of unpacked
+//! either. The test uses the real helm, which `.ci/install/helm` builds. Links and limits of unpacked
 //! charts are tested in `daemon/verbund/tests/command/chart.rs`.
 
 use std::io::Write as _;

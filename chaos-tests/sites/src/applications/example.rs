@@ -95,7 +95,7 @@ impl Application {
 }
 
 pub(super) fn programs(name: &str) -> Result<PathBuf> {
-    tree::script(".ci/applications", &[name])
+    tree::script(".ci/install/applications", &[name])
 }
 
 /// Copies an example to the user's home, and changes only its images, its organisation, and the

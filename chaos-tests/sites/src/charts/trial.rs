@@ -40,15 +40,15 @@ pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
     ])
 }
 
-/// Returns a directory of `.ci/charts`. Fails if the script was not run.
+/// Returns a directory of `.ci/install/charts`. Fails if the script was not run.
 pub(super) fn where_is(what: &str) -> Result<String> {
-    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/charts");
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/install/charts");
     let said =
         Command::new(script).arg(what).output().with_context(|| format!("starting {script}"))?;
     let place = String::from_utf8(said.stdout)?.trim().to_owned();
     ensure!(
         Path::new(&place).is_dir(),
-        "{place} is missing: .ci/charts (or make test-charts) brings it"
+        "{place} is missing: .ci/install/charts (or make test-charts) brings it"
     );
     Ok(place)
 }

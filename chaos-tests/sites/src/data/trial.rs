@@ -124,7 +124,7 @@ impl Trial {
     }
 
     pub(super) fn programs(&self) -> Result<DatabasePrograms> {
-        self.programs.clone().context("this case needs the programs of .ci/databases")
+        self.programs.clone().context("this case needs the programs of .ci/install/databases")
     }
 
     /// Installs CloudNativePG, applies the workload, and waits until its standby has every row.

@@ -205,7 +205,7 @@ impl Entrance {
             ];
             keycloak.add_client(client, &format!("{url}/ci"), &claims, seconds);
         }
-        let home = tree::script(".ci/keycloak", &[])?.join("keycloak");
+        let home = tree::script(".ci/install/keycloak", &[])?.join("keycloak");
         let keycloak = keycloak.start(&home, &url, json!([]), &cli.path("keycloak.log"))?;
 
         let rule = |claims| json!([{ "claims": claims, "roles": ["softwarebetreiber"], "workloads": ["kfz"] }]);

@@ -20,7 +20,7 @@ const BINDING: [&str; 4] =
 const MINIMUM: &str = "{apiVersion: verbund.de/v1, kind: Policy, metadata: {name: minimum}, \
                        spec: {document: {evidence: [dvs-cluster, dvs-site]}}}";
 
-/// `tools` is the directory of `.ci/rule-tools`. The sites' evidence must last less than a minute.
+/// `tools` is the directory of `.ci/install/rule-tools`. The sites' evidence must last less than a minute.
 pub async fn break_and_repair(federation: &mut Federation, tools: &Path) -> Result<()> {
     apply_defaults(&federation.kit, &BINDING)?;
     apply_policy(&federation.kit, MINIMUM)?;

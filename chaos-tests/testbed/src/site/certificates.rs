@@ -22,7 +22,7 @@ const ISSUER: &str = "acme";
 const ACME_PORT: u16 = 14_000;
 const MANAGEMENT_PORT: u16 = 15_000;
 
-/// The directory that `.ci/applications certificates` prints.
+/// The directory that `.ci/install/applications certificates` prints.
 #[derive(Clone, Debug)]
 pub struct CertificatePrograms(pub PathBuf);
 

@@ -24,7 +24,7 @@ const C_LIBRARY: [&str; 7] = [
     "libutil.so.1",
 ];
 
-/// The directory that `.ci/databases` prints.
+/// The directory that `.ci/install/databases` prints.
 #[derive(Clone, Debug)]
 pub struct DatabasePrograms(pub PathBuf);
 

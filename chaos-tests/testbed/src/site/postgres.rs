@@ -36,7 +36,7 @@ const PROBE: &str = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata
                      spec: {instances: 1, storage: {size: 1Gi}}}";
 
 /// Returns the name of the image with Debian's PostgreSQL. CloudNativePG reads the version from its
-/// tag. Fails unless `.ci/postgres` has unpacked the packages.
+/// tag. Fails unless `.ci/install/postgres` has unpacked the packages.
 pub fn postgres_image() -> Result<String> {
     Ok(format!("verbund.de/testbed/postgresql:{}", version(&addition("programs")?)?))
 }

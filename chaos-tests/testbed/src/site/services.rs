@@ -17,7 +17,7 @@ const PROTOCOLS: &str = "tcp 6 TCP\nudp 17 UDP\nsctp 132 SCTP\n";
 impl Site {
     /// Starts kube-proxy and a name server, and waits until they run. They also start again after a
     /// power failure. Only pods that are created afterwards use the name server. Fails unless
-    /// `.ci/postgres` has built the programs.
+    /// `.ci/install/postgres` has built the programs.
     pub async fn start_services(&self) -> Result<()> {
         let (proxy, gates) = match self.layout.kubernetes() {
             Kubernetes::Newest => ("bin/kube-proxy-newest", ""),

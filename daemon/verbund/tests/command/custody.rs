@@ -24,7 +24,7 @@ impl Vault {
             .args(made)
             .env("SOFTHSM2_CONF", vault.configuration("first"))
             .output();
-        let output = output.expect("SoftHSM2 is missing: .ci/prerequisites installs it");
+        let output = output.expect("SoftHSM2 is missing: .ci/install/prerequisites installs it");
         assert!(output.status.success(), "{output:?}");
         vault
     }

@@ -6,7 +6,7 @@
 //! command, write it into a test here, and record again with each release:
 //!
 //! ```sh
-//! VERBUND_RECORD=0.2 VERBUND_PROGRAM=$(.ci/old-release 0.2) \
+//! VERBUND_RECORD=0.2 VERBUND_PROGRAM=$(.ci/install/old-release 0.2) \
 //!   cargo test --workspace --test command old_commands
 //! ```
 //!

@@ -32,7 +32,7 @@ pub struct Options {
     /// Runs the random faults of these seeds instead of the cases, separated by commas.
     #[arg(long, value_name = "SEED", value_delimiter = ',', conflicts_with_all = ["only", "runs"])]
     seeds: Vec<u64>,
-    /// The directory that .ci/databases prints. Without it, NetworkPolicies have no effect.
+    /// The directory that .ci/install/databases prints. Without it, NetworkPolicies have no effect.
     #[arg(long, value_name = "DIRECTORY")]
     programs: Option<PathBuf>,
     #[command(flatten)]

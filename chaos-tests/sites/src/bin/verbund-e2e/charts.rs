@@ -13,7 +13,7 @@ use verbund_sites::{Federation, Guards, Plan};
 use crate::setup::Location;
 
 /// Runs charts of Nextcloud and Zammad, and other objects that claim volumes, on real clusters.
-/// Needs root, and .ci/charts.
+/// Needs root, and .ci/install/charts.
 #[derive(Args)]
 pub struct Options {
     /// Only this workload. Can be given several times [default: all].

@@ -14,7 +14,7 @@ use crate::setup::Location;
 /// Tests that a workload with PostgreSQL survives the loss of its site with all rows. Needs root.
 #[derive(Args)]
 pub struct Options {
-    /// The directory that .ci/databases prints.
+    /// The directory that .ci/install/databases prints.
     #[arg(long, value_name = "DIRECTORY")]
     programs: PathBuf,
     /// Profile of timings.

@@ -25,7 +25,7 @@ const APPLICATION: &str =
 /// Needs root.
 #[derive(Args)]
 pub struct Options {
-    /// Directory that `.ci/files` prints.
+    /// Directory that `.ci/install/files` prints.
     programs: PathBuf,
     #[command(flatten)]
     location: Location,

@@ -30,7 +30,7 @@ pub struct Options {
     /// The parts to run, separated by commas.
     #[arg(long, value_name = "PART", value_delimiter = ',', required = true)]
     only: Vec<Part>,
-    /// The directory that .ci/rule-tools prints.
+    /// The directory that .ci/install/rule-tools prints.
     #[arg(long, value_name = "DIRECTORY")]
     tools: Option<PathBuf>,
     /// The binary of an earlier release.

@@ -19,7 +19,7 @@ const MOST_CLICKS: usize = 8;
 /// Uses a portal in Chromium, with a real Keycloak.
 #[derive(Args)]
 pub struct Options {
-    /// The directory that .ci/keycloak prints.
+    /// The directory that .ci/install/keycloak prints.
     programs: PathBuf,
     /// Only starts everything, and leaves the browser to you until Ctrl-C.
     #[arg(long)]

@@ -39,7 +39,7 @@ const BOUND: Duration = Duration::from_secs(120);
 /// move or restart a workload.
 #[derive(Args)]
 pub struct Options {
-    /// The binary of an earlier release. .ci/release builds it.
+    /// The binary of an earlier release. .ci/install/old-release builds it.
     #[arg(long)]
     from: PathBuf,
     /// Load in writes per second, each with its own signature.
