@@ -4,6 +4,7 @@
 //! The names in a path do not come from axum's `Path`, which decodes them. Forms get them still
 //! escaped, so they are safe in the address of a redirect.
 
+use std::pin::Pin;
 use std::sync::Arc;
 
 use axum::Router;
@@ -23,6 +24,12 @@ use crate::{WebUi, parts};
 
 type Ui = Arc<WebUi>;
 
+// With these types, axum's code is compiled once for all pages and once for all forms, not for each
+// of more than a hundred routes.
+type Boxed<T> = Pin<Box<dyn Future<Output = Result<T, Failure>> + Send>>;
+type Show = dyn Fn(Ui, &Uri) -> Boxed<Option<Page>> + Send + Sync;
+type Submit = dyn Fn(Ui, &Uri, Input) -> Boxed<Done> + Send + Sync;
+
 /// The routes of pages.
 #[derive(Default)]
 pub struct Pages(Router<Ui>);
@@ -38,12 +45,18 @@ impl Pages {
     where
         F: Future<Output: Shown> + Send + 'static,
     {
-        let handler = move |State(ui): State<Ui>, uri: Uri| async move {
+        let show = move |ui, uri: &Uri| -> Boxed<_> {
             let names = names(pattern, uri.path()).map(|name| decoded(&name));
-            let shown =
-                show(Arc::clone(&ui), names, Input::of_query(uri.query().unwrap_or_default()))
-                    .await;
-            ui.answer_with_page(&uri, shown.page())
+            let shown = show(ui, names, Input::of_query(uri.query().unwrap_or_default()));
+            Box::pin(async { shown.await.page() })
+        };
+        self.route(pattern, Arc::new(show))
+    }
+
+    fn route(self, pattern: &str, show: Arc<Show>) -> Self {
+        let handler = move |State(ui): State<Ui>, uri: Uri| async move {
+            let page = show(Arc::clone(&ui), &uri).await;
+            ui.answer_with_page(&uri, page)
         };
         Self(self.0.route(pattern, any(handler)))
     }
@@ -88,6 +101,13 @@ where
     F: Future<Output = Result<T, Failure>> + Send + 'static,
     T: Into<Done> + 'static,
 {
+    form_handler(Arc::new(move |ui, uri: &Uri, form| -> Boxed<_> {
+        let done = submit(ui, names(pattern, uri.path()), form);
+        Box::pin(async { done.await.map(Into::into) })
+    }))
+}
+
+fn form_handler(submit: Arc<Submit>) -> MethodRouter<Ui> {
     any(move |State(ui): State<Ui>, uri: Uri, headers: HeaderMap, body: Body| async move {
         ui.results.clear();
         let form = match input::read(&headers, body).await {
@@ -96,11 +116,11 @@ where
         };
 
         let done = match ui.check_subject(uri.path(), &form) {
-            Ok(()) => submit(Arc::clone(&ui), names(pattern, uri.path()), form.clone()).await,
+            Ok(()) => submit(Arc::clone(&ui), &uri, form.clone()).await,
             Err(failure) => Err(failure),
         };
         match done {
-            Ok(done) => ui.answer_form(uri.path(), done.into()),
+            Ok(done) => ui.answer_form(uri.path(), done),
             Err(failure) => ui.refuse(uri.path(), &headers, form, failure),
         }
     })
