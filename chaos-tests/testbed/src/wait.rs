@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail};
 
-/// Pause between two checks of a condition.
-const STEP: Duration = Duration::from_millis(20);
+const SHORTEST_PAUSE: Duration = Duration::from_millis(20);
+const LONGEST_PAUSE: Duration = Duration::from_millis(500);
 
 /// The general time limit for tests. It is generous, because other builds may use the machine at
 /// the same time.
@@ -37,12 +37,13 @@ where
 {
     let start = Instant::now();
     loop {
+        let check = Instant::now();
         match condition().await {
             Ok(value) => return Ok((value, start.elapsed())),
             Err(last) if start.elapsed() >= bound => {
                 bail!("{what}: not within {bound:?}; last: {last:#}")
             }
-            Err(_) => tokio::time::sleep(STEP).await,
+            Err(_) => tokio::time::sleep(pause_after(check.elapsed())).await,
         }
     }
 }
@@ -55,19 +56,32 @@ pub fn until_blocking<T>(
 ) -> Result<T> {
     let start = Instant::now();
     loop {
+        let check = Instant::now();
         match condition() {
             Ok(value) => return Ok(value),
             Err(last) if start.elapsed() >= bound => {
                 bail!("{what}: not within {bound:?}; last: {last:#}")
             }
-            Err(_) => std::thread::sleep(STEP),
+            Err(_) => std::thread::sleep(pause_after(check.elapsed())),
         }
     }
+}
+
+/// Returns the pause after a check that took this long. A check that starts a program then leaves
+/// the processor to the daemons most of the time, and a cheap check still measures exactly.
+fn pause_after(check: Duration) -> Duration {
+    (check * 3).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn pause_grows_with_the_cost_of_a_check() {
+        let pauses = [1, 50, 5_000].map(|check| pause_after(Duration::from_millis(check)));
+        assert_eq!(pauses.map(|pause| pause.as_millis()), [20, 150, 500]);
+    }
 
     #[test]
     fn returns_the_value_or_the_last_error() {
