@@ -4,8 +4,9 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::LazyLock;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, anyhow, bail};
 use serde_json::Value;
 
 /// Passphrase of all keys in the tests. It does not protect anything.
@@ -48,6 +49,7 @@ pub fn binary() -> Result<PathBuf> {
     let path = match std::env::var_os("VERBUND_BIN") {
         Some(path) => PathBuf::from(path),
         None => {
+            BUILT.as_ref().map_err(|error| anyhow!("{error:#}"))?;
             let own = std::env::current_exe()?;
             let directory =
                 own.parent().filter(|d| !d.ends_with("deps")).or_else(|| own.parent()?.parent());
@@ -56,12 +58,37 @@ pub fn binary() -> Result<PathBuf> {
     };
     if !path.is_file() {
         bail!(
-            "{} is missing: build it (cargo build --package verbund) or name another in VERBUND_BIN",
+            "{} is missing: build it (make build) or name another in VERBUND_BIN",
             path.display()
         );
     }
     Ok(path)
 }
+
+static BUILT: LazyLock<Result<()>> = LazyLock::new(build);
+
+/// Builds the binary if Cargo runs this program. `cargo test -p` does not build the binaries of
+/// other crates, so the test would run an old one.
+fn build() -> Result<()> {
+    let Some(cargo) = std::env::var_os("CARGO") else { return Ok(()) };
+    let mut command = Command::new(cargo);
+    command.args(["build", "--locked", "--workspace", "--bin", "verbund"]);
+    command.args((!cfg!(debug_assertions)).then_some("--release"));
+
+    // Build scripts watch the variables that Cargo sets for this program, and would run again.
+    let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());
+    for name in names.filter(|name| SET_BY_CARGO.iter().any(|prefix| name.starts_with(prefix))) {
+        command.env_remove(name);
+    }
+
+    let said = Said::of(&mut command)?;
+    if said.code != 0 {
+        bail!("cannot build verbund: {}", said.err);
+    }
+    Ok(())
+}
+
+const SET_BY_CARGO: [&str; 3] = ["CARGO_PKG_", "CARGO_MANIFEST_", "OUT_DIR"];
 
 impl UserCli {
     /// Creates the user's files in `home`. Fails without a binary.
