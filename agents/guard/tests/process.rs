@@ -211,11 +211,8 @@ fn refuses_to_run_unless_it_is_process_1() {
 /// As process 1 of its own namespace the guard also kills processes that have left their group and
 /// their parent.
 #[test]
+#[ignore = "cluster: make test-cluster"]
 fn process_1_kills_detached_processes() {
-    if !guarded::can_unshare() {
-        eprintln!("skipped: this user may make no process namespaces (unshare --user --pid)");
-        return;
-    }
     let desk = FakeAgent::start(Says::Grant(4_000));
     let escapes =
         format!("setsid sh -c 'trap \"\" TERM; {BEATS}' & sleep 0.1; trap '' TERM; {BEATS}");
@@ -231,11 +228,8 @@ fn process_1_kills_detached_processes() {
 }
 
 #[test]
+#[ignore = "cluster: make test-cluster"]
 fn process_1_reaps_orphans() {
-    if !guarded::can_unshare() {
-        eprintln!("skipped: this user may make no process namespaces (unshare --user --pid)");
-        return;
-    }
     let desk = FakeAgent::start(Says::Grant(60_000));
     // Twenty children lose their parent at the same time. The program waits until none of them is a
     // zombie.

@@ -77,9 +77,7 @@ fn main() -> Result<ExitCode> {
             .try_for_each(|name| read(name).map(|schedule| println!("{schedule}")))?;
         return Ok(ExitCode::SUCCESS);
     }
-    if !verbund_testbed::may_run("random faults")? {
-        return Ok(ExitCode::SUCCESS);
-    }
+    verbund_testbed::demand_root()?;
 
     let (runtime, start) = (Runtime::new()?, Instant::now());
     interrupt::listen(&runtime)?;

@@ -152,7 +152,7 @@ impl Browser {
         command.arg(format!("--port={port}")).env("HOME", cli.path("browser"));
         let driver =
             Process::spawn("chromedriver", &mut command, &cli.path(&format!("browser-{port}.log")))
-                .context("Chromium's driver is missing: .ci/install/prerequisites installs it")?;
+                .context("Chromium's driver is missing: make test-system installs it")?;
         let downloads = cli.path("downloads").display().to_string();
         let wanted = json!({ "capabilities": { "alwaysMatch": { "goog:chromeOptions": {
             "args": ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--window-size=1280,1000",

@@ -10,7 +10,6 @@ use verbund_sites::failover::{Loss, measure};
 use verbund_sites::fencing::{Fault, run};
 use verbund_sites::restarts::{Part, members, pause, restart};
 use verbund_sites::{Federation, Guards, Mode, Plan, Sample};
-use verbund_testbed::may_run;
 
 const SEED: u64 = 20_261_128;
 
@@ -37,9 +36,6 @@ async fn up(directory: &TempDir, name: &str, guards: Guards) -> Result<Federatio
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "long: make e2e WHAT=long"]
 async fn exclusive_workload_never_runs_twice() -> Result<()> {
-    if !may_run("a federation on two real clusters")? {
-        return Ok(());
-    }
     println!("seed {SEED}");
     let mut random = StdRng::seed_from_u64(SEED);
     let directory = tempfile::Builder::new().prefix("vsi").tempdir_in("/tmp")?;

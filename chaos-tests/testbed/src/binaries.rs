@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail, ensure};
 use data_encoding::HEXLOWER;
+use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 /// Directory of Debian's package containernetworking-plugins.
@@ -11,70 +12,68 @@ pub(crate) const CNI: &str = "/usr/lib/cni";
 /// Programs that must be on the path.
 const TOOLS: [&str; 7] =
     ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
+/// Programs that each version of Kubernetes has.
+const PROGRAMS: [&str; 4] =
+    ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet"];
 /// The sources from which `.ci/install/postgres` builds, in the order in which it hashes them.
-const ADDITIONS: [&str; 6] = [
+const ADDITIONS: [&str; 7] = [
     include_str!("../postgres/go.mod"),
     include_str!("../postgres/go.sum"),
     include_str!("../postgres/coredns/main.go"),
     include_str!("../postgres/web/main.go"),
     include_str!("../postgres/oldest/go.mod"),
     include_str!("../postgres/oldest/go.sum"),
+    include_str!("../kubernetes/packaged"),
 ];
 
-/// A version of Kubernetes that `.ci/install/kubernetes` builds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A version of Kubernetes that `.ci/install/kubernetes` installs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Kubernetes {
+    /// It is built from source, which takes half an hour.
     Newest,
+    /// The newest version that conda-forge has.
+    Packaged,
     /// The oldest version that is supported.
     Oldest,
 }
 
 impl Kubernetes {
-    pub(crate) const ALL: [Self; 2] = [Self::Newest, Self::Oldest];
+    /// Returns the version that runs beside the oldest one. `KUBERNETES` selects it.
+    pub(crate) fn selected() -> Result<Self> {
+        match std::env::var("KUBERNETES").unwrap_or_default().as_str() {
+            "" | "packaged" => Ok(Self::Packaged),
+            "newest" => Ok(Self::Newest),
+            other => bail!("KUBERNETES is {other}; choose packaged or newest"),
+        }
+    }
 
     /// Returns the version, such as `v1.37.3`.
     pub(crate) fn version(self) -> &'static str {
-        let [module, _] = self.module();
+        let pinned = self.sources()[0];
         let required =
-            module.lines().find_map(|line| line.trim().strip_prefix("k8s.io/kubernetes "));
-        required.and_then(|version| version.split(' ').next()).unwrap_or_default()
+            pinned.lines().find_map(|line| line.trim().strip_prefix("k8s.io/kubernetes "));
+        required.unwrap_or(pinned).split_whitespace().next().unwrap_or_default()
     }
 
-    /// Returns `go.mod` and `go.sum` of the Go module that the programs are built from.
-    const fn module(self) -> [&'static str; 2] {
+    /// Returns the files that pin the version.
+    const fn sources(self) -> &'static [&'static str] {
         match self {
-            Self::Newest => [
+            Self::Newest => &[
                 include_str!("../kubernetes/newest/go.mod"),
                 include_str!("../kubernetes/newest/go.sum"),
             ],
-            Self::Oldest => [
+            Self::Packaged => &[include_str!("../kubernetes/packaged")],
+            Self::Oldest => &[
                 include_str!("../kubernetes/oldest/go.mod"),
                 include_str!("../kubernetes/oldest/go.sum"),
             ],
         }
     }
 
-    /// Returns the programs that are built. All sites use the newest kubectl and etcd.
-    const fn programs(self) -> &'static [&'static str] {
-        match self {
-            Self::Newest => &[
-                "kube-apiserver",
-                "kube-controller-manager",
-                "kube-scheduler",
-                "kubelet",
-                "kubectl",
-                "etcd",
-            ],
-            Self::Oldest => {
-                &["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet"]
-            }
-        }
-    }
-
-    /// Returns the directory of the programs. As in `.ci/install/kubernetes`, the hash of the Go module
-    /// names it.
+    /// Returns the directory of the programs. As in `.ci/install/kubernetes`, the hash of the
+    /// sources names it.
     fn directory(self) -> Result<PathBuf> {
-        Ok(cached("kubernetes", &self.module())?.join("bin"))
+        Ok(cached("kubernetes", self.sources())?.join("bin"))
     }
 }
 
@@ -94,52 +93,57 @@ fn cached(kind: &str, sources: &[&str]) -> Result<PathBuf> {
 /// Returns the path of a file that `.ci/install/postgres` builds or unpacks. Fails if it is missing.
 pub(crate) fn addition(name: &str) -> Result<PathBuf> {
     let path = cached("postgres", &ADDITIONS)?.join(name);
-    ensure!(path.exists(), "the testbed lacks {}; `.ci/install/postgres` installs it", path.display());
+    ensure!(
+        path.exists(),
+        "the testbed lacks {}; `.ci/install/postgres` installs it",
+        path.display()
+    );
     Ok(path)
 }
 
-/// Directories of the programs that `.ci/install/kubernetes` builds.
+/// Directories of the programs that `.ci/install/kubernetes` installs.
 #[derive(Clone, Debug)]
 pub(crate) struct Binaries {
-    newest: PathBuf,
+    newer: PathBuf,
     oldest: PathBuf,
 }
 
 impl Binaries {
-    /// Finds all programs. Fails if one is missing; the message names it and the command that
-    /// installs it.
-    pub(crate) fn find() -> Result<Self> {
-        let found = Self {
-            newest: Kubernetes::Newest.directory()?,
-            oldest: Kubernetes::Oldest.directory()?,
-        };
-        let mut missing: Vec<String> =
-            TOOLS.iter().filter(|tool| on_path(tool).is_none()).map(ToString::to_string).collect();
-        if !Path::new(CNI).join("bridge").exists() {
-            missing.push(format!("{CNI}/bridge"));
+    /// Finds all programs of the oldest version and of `newer`. Fails if one is missing; the
+    /// message names it and the command that installs it.
+    pub(crate) fn find(newer: Kubernetes) -> Result<Self> {
+        let found = Self { newer: newer.directory()?, oldest: Kubernetes::Oldest.directory()? };
+
+        // A program appears in these directories only when it is complete.
+        let mut files = vec![Path::new(CNI).join("bridge"), found.etcd(), found.kubectl()];
+        for kubernetes in [newer, Kubernetes::Oldest] {
+            files.extend(PROGRAMS.map(|program| found.path(kubernetes, program)));
         }
-        for kubernetes in Kubernetes::ALL {
-            let programs =
-                kubernetes.programs().iter().map(|program| found.path(kubernetes, program));
-            // A program appears here only when it is complete.
-            missing.extend(
-                programs.filter(|path| !path.exists()).map(|path| path.display().to_string()),
-            );
-        }
-        if !missing.is_empty() {
-            bail!(
-                "the testbed lacks {}; `.ci/install/kubernetes` (or `make testbed`) installs it",
-                missing.join(", ")
-            );
-        }
+        let files = files.iter().filter(|path| !path.exists());
+        let tools = TOOLS.iter().filter(|tool| on_path(tool).is_none()).map(ToString::to_string);
+        let missing: Vec<_> = tools.chain(files.map(|path| path.display().to_string())).collect();
+
+        ensure!(
+            missing.is_empty(),
+            "the testbed lacks {}; `.ci/install/kubernetes` installs it",
+            missing.join(", ")
+        );
         Ok(found)
     }
 
     pub(crate) fn path(&self, kubernetes: Kubernetes, name: &str) -> PathBuf {
         match kubernetes {
-            Kubernetes::Newest => self.newest.join(name),
+            Kubernetes::Newest | Kubernetes::Packaged => self.newer.join(name),
             Kubernetes::Oldest => self.oldest.join(name),
         }
+    }
+
+    pub(crate) fn etcd(&self) -> PathBuf {
+        self.newer.join("etcd")
+    }
+
+    pub(crate) fn kubectl(&self) -> PathBuf {
+        self.newer.join("kubectl")
     }
 }
 
@@ -160,13 +164,17 @@ mod tests {
 
     use super::*;
 
+    const ALL: [(Kubernetes, &str); 3] = [
+        (Kubernetes::Newest, "newest"),
+        (Kubernetes::Packaged, "packaged"),
+        (Kubernetes::Oldest, "oldest"),
+    ];
+
     #[test]
     fn directories_match_the_build_script() {
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/install/kubernetes");
-        for (kubernetes, arguments) in
-            [(Kubernetes::Newest, &["where"][..]), (Kubernetes::Oldest, &["where", "oldest"])]
-        {
-            let said = crate::command::run(Command::new(script).args(arguments)).unwrap();
+        for (kubernetes, name) in ALL {
+            let said = crate::command::run(Command::new(script).args(["where", name])).unwrap();
             assert_eq!(Path::new(said.trim()), kubernetes.directory().unwrap());
         }
     }
@@ -191,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn versions_are_read_from_the_go_modules() {
-        assert!(Kubernetes::ALL.iter().all(|kubernetes| kubernetes.version().starts_with("v1.")));
+    fn versions_are_read_from_their_sources() {
+        assert!(ALL.iter().all(|(kubernetes, _)| kubernetes.version().starts_with("v1.")));
     }
 }

@@ -29,7 +29,7 @@
 //! site's control group. `/run/verbund-testbed` lists everything that was created. It is removed by
 //! [`Testbed::stop`], on drop, and by the next [`Testbed::new`] after a crash.
 //!
-//! **Sites alternate between two versions of Kubernetes.** The first site runs the newest, the
+//! **Sites alternate between two versions of Kubernetes.** The first site runs a recent one, the
 //! second the oldest that is supported, and so on.
 //!
 //! It needs root, Linux with nftables, and the programs that `.ci/install/kubernetes` installs and builds.
@@ -58,7 +58,7 @@ pub use cluster::Component;
 pub use command::run;
 pub use image::{Image, ImageFile};
 pub use process::{Process, ProcessId, Signal, Usage, tail, usage_of};
-pub use root::may_run;
+pub use root::demand_root;
 pub use site::{CertificatePrograms, DatabasePrograms, Pebble, Site, WEB_IMAGE, postgres_image};
 pub use space::Space;
 pub use testbed::{Remains, Testbed};

@@ -218,6 +218,7 @@ mod tests {
     fn losses_apply_to_one_direction_and_cuts_to_both() {
         let space = |number| SpaceState { number, ..SpaceState::default() };
         let state = State {
+            kubernetes: crate::binaries::Kubernetes::Packaged,
             slot: 3,
             directory: "/nowhere".into(),
             owner: None,

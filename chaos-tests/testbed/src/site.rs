@@ -17,7 +17,7 @@ use anyhow::{Context as _, Result, bail};
 use kube::Client;
 use serde_json::Value;
 
-use crate::binaries::{Binaries, Kubernetes, on_path};
+use crate::binaries::{Binaries, on_path};
 use crate::cluster::{self, Component, Layout};
 use crate::command::{run, run_with};
 use crate::image::Image;
@@ -117,7 +117,7 @@ impl Site {
     /// Returns the path of kubectl, which is the same for all sites.
     #[must_use]
     pub fn kubectl_path(&self) -> PathBuf {
-        self.binaries.path(Kubernetes::Newest, "kubectl")
+        self.binaries.kubectl()
     }
 
     /// Returns a client with the rights of [`Site::kubeconfig`].

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 use serde::{Deserialize, Serialize};
 
+use crate::binaries::Kubernetes;
 use crate::cluster::Component;
 use crate::network;
 use crate::process::ProcessId;
@@ -29,6 +30,8 @@ pub(crate) struct State {
     pub(crate) directory: PathBuf,
     /// Process whose end ends the testbed. `None` if the testbed stays.
     pub(crate) owner: Option<ProcessId>,
+    /// The version that every second cluster runs. The others run the oldest one.
+    pub(crate) kubernetes: Kubernetes,
     pub(crate) spaces: BTreeMap<String, SpaceState>,
     pub(crate) losses: Vec<Loss>,
     /// Spaces without a link to any other.
@@ -77,6 +80,7 @@ impl State {
                 slot,
                 directory: directory.to_owned(),
                 owner: ProcessId::own(),
+                kubernetes: Kubernetes::selected()?,
                 spaces: BTreeMap::new(),
                 losses: Vec::new(),
                 cut_off: BTreeSet::new(),

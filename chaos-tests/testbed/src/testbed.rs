@@ -44,7 +44,7 @@ impl Testbed {
     /// remains of crashed runs on this machine. Fails without root, or if there is a testbed in
     /// this directory.
     pub async fn new(directory: &Path) -> Result<Self> {
-        root::demand()?;
+        root::demand_root()?;
         std::fs::create_dir_all(directory)
             .with_context(|| format!("making {}", directory.display()))?;
         let directory = directory.canonicalize()?;
@@ -59,7 +59,7 @@ impl Testbed {
 
     /// Returns the running testbed in `directory` with its sites. It keeps running on drop.
     pub fn attach(directory: &Path) -> Result<Self> {
-        root::demand()?;
+        root::demand_root()?;
         let wanted = directory.canonicalize().unwrap_or_else(|_| directory.to_owned());
         let found = state::all()?.into_iter().find(|state| state.directory == wanted);
         let state =
@@ -72,7 +72,7 @@ impl Testbed {
             .collect();
         let testbed = Self::over(state, false);
         for name in clusters {
-            let site = Site::known(Space::of(&testbed.shared, &name)?, Binaries::find()?);
+            let site = Site::known(Space::of(&testbed.shared, &name)?, testbed.binaries()?);
             testbed.lock_sites().push(site);
         }
         Ok(testbed)
@@ -88,12 +88,16 @@ impl Testbed {
     /// label of at most 20 characters, if a program is missing, or if a component ends or is not
     /// ready in time; the message then ends with its log.
     pub async fn site(&self, name: &str) -> Result<Site> {
-        let binaries = Binaries::find()?;
+        let binaries = self.binaries()?;
         let space = self.make_space(name, true)?;
         let site = Site::new(space, binaries)?;
         self.lock_sites().push(site.clone());
         site.boot().await.with_context(|| format!("starting the site {name}"))?;
         Ok(site)
+    }
+
+    fn binaries(&self) -> Result<Binaries> {
+        Binaries::find(self.state().kubernetes)
     }
 
     /// Starts several sites at the same time. Returns them in the same order.

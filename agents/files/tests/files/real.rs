@@ -261,12 +261,9 @@ impl Drop for Small<'_> {
 }
 
 #[test]
+#[ignore = "cluster: make test-cluster"]
 fn full_volumes_heal_by_deletions_at_the_source() {
-    if !is_root() {
-        let may_skip = std::env::var("VERBUND_WITHOUT_ROOT").is_ok_and(|value| value == "1");
-        assert!(may_skip, "mounting needs root. Set VERBUND_WITHOUT_ROOT=1 to skip this test");
-        return eprintln!("skipped: mounting needs root");
-    }
+    assert!(is_root(), "mounting needs root");
     let sites = Sites::new();
     let _mounts = [Small::mount(&sites.a), Small::mount(&sites.b)];
     write_at(&sites.a, "large", &"1".repeat(500_000), 1);

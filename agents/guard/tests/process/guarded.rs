@@ -29,13 +29,6 @@ pub fn guard() -> Command {
     Command::new(env!("CARGO_BIN_EXE_verbund-guard"))
 }
 
-/// Returns true if this user may create process namespaces.
-pub fn can_unshare() -> bool {
-    let mut unshare = Command::new("unshare");
-    unshare.args(["--user", "--map-root-user", "--pid", "--fork", "true"]).stderr(Stdio::null());
-    unshare.status().is_ok_and(|status| status.success())
-}
-
 pub struct Guarded {
     child: Child,
     file: PathBuf,

@@ -51,7 +51,7 @@ impl DebiansRegistry {
         let mut command = Command::new("docker-registry");
         command.args(["serve", &at("config.yml")]).stdout(Stdio::null()).stderr(Stdio::null());
         let process =
-            command.spawn().expect("docker-registry is there; `.ci/install/prerequisites` brings it");
+            command.spawn().expect("docker-registry is missing: make test-system installs it");
 
         let begun = Instant::now();
         while TcpStream::connect(&host).is_err() {

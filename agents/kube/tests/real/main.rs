@@ -23,7 +23,7 @@ mod standby;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use verbund_testbed::{Image, Site, Testbed, may_run};
+use verbund_testbed::{Image, Site, Testbed};
 
 /// The manifests that the operator of a cluster applies before the agent starts.
 const DEPLOYED: [&str; 2] = [
@@ -33,10 +33,8 @@ const DEPLOYED: [&str; 2] = [
 
 /// All checks share one pair of clusters, because starting them takes longest.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "cluster: make test-cluster"]
 async fn agent_applies_fences_and_guards_on_real_clusters() -> Result<()> {
-    if !may_run("the agent on two real clusters")? {
-        return Ok(());
-    }
     let directory = tempfile::Builder::new().prefix("vak").tempdir_in("/tmp")?;
     let testbed = Testbed::new(directory.path()).await?;
     let sites = testbed.sites(&["mitte", "nord"]).await?;

@@ -25,7 +25,6 @@ use verbund_kit::federation::clusters::SIMULATED;
 use verbund_kit::placements::Placed;
 use verbund_kit::{Federation, Settings, Workload, helm, until_async};
 use verbund_model::resource::Mode;
-use verbund_testbed::may_run;
 use verbund_tls::Dialer;
 
 /// How long anything may take on a busy machine.
@@ -405,8 +404,9 @@ fn expect_no_plaintext_on_links(capture: Capture, canaries: &[&Canary]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "cluster: make test-cluster"]
 async fn plaintext_exists_only_at_recipients() {
-    let capture = may_run("the search of the traffic").unwrap().then(|| Capture::start().unwrap());
+    let capture = Capture::start().unwrap();
     let mut scene = Scene::new().await;
     // No site can open the secret yet, so there is no suitable cluster for the workload. The reason
     // is given in both languages.
@@ -575,12 +575,7 @@ async fn plaintext_exists_only_at_recipients() {
     };
     let moved = until_async("the workload at s3", BOUND, moved).await;
     moved.with_context(|| scene.federation.logs()).unwrap();
-    if let Some(capture) = capture {
-        expect_no_plaintext_on_links(
-            capture,
-            &[&first, &second, &third, &hidden, &details, &among],
-        );
-    }
+    expect_no_plaintext_on_links(capture, &[&first, &second, &third, &hidden, &details, &among]);
     let (files, places, told) = scene.occurrences_at_the_other_site(&third);
     assert!(places > 0, "VOID: the search finds no value in the new recipient's memory");
     assert_eq!((files, told), (0, 0), "the value must be in memory only");

@@ -82,7 +82,7 @@ exec unshare --mount --propagation unchanged -- /bin/sh -ec '
 pub(crate) fn command(component: Component, layout: &Layout, binaries: &Binaries) -> Command {
     let kubernetes = |name| binaries.path(layout.kubernetes(), name);
     let (program, arguments) = match component {
-        Component::Etcd => (binaries.path(Kubernetes::Newest, "etcd"), etcd(layout)),
+        Component::Etcd => (binaries.etcd(), etcd(layout)),
         Component::ApiServer => (kubernetes("kube-apiserver"), api_server(layout)),
         Component::ControllerManager => {
             (kubernetes("kube-controller-manager"), controller_manager(layout))
@@ -295,7 +295,7 @@ fn kubelet_configuration(layout: &Layout) -> String {
     // Some machines have control groups of version 1. The oldest kubelet always accepts them, and
     // does not know the setting.
     let cgroup_v1 = match layout.kubernetes() {
-        Kubernetes::Newest => "failCgroupV1: false\n",
+        Kubernetes::Newest | Kubernetes::Packaged => "failCgroupV1: false\n",
         Kubernetes::Oldest => "",
     };
 

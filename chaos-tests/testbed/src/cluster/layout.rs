@@ -31,7 +31,7 @@ impl Layout {
             directory: state.directory.join(name),
             run: state.run().join(name),
             // Clusters alternate between the versions, so that a test with two sites covers both.
-            kubernetes: Kubernetes::ALL[earlier % Kubernetes::ALL.len()],
+            kubernetes: [state.kubernetes, Kubernetes::Oldest][earlier % 2],
         }
     }
 

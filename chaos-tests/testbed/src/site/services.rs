@@ -21,6 +21,7 @@ impl Site {
     pub async fn start_services(&self) -> Result<()> {
         let (proxy, gates) = match self.layout.kubernetes() {
             Kubernetes::Newest => ("bin/kube-proxy-newest", ""),
+            Kubernetes::Packaged => ("bin/kube-proxy-packaged", ""),
             Kubernetes::Oldest => ("bin/kube-proxy-oldest", "NFTablesProxyMode=true"),
         };
         self.load(&image(proxy)?).await?;

@@ -5,11 +5,12 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 use verbund_testbed::{Signal, Testbed, until};
 
-use crate::{directory, program, turn};
+use crate::{TURN, directory, program};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "cluster: make test-cluster"]
 async fn sites_outlive_the_up_command() -> Result<()> {
-    let Some(_turn) = turn("sites that stay").await? else { return Ok(()) };
+    let _turn = TURN.lock().await;
     let directory = directory()?;
     let testbed = |arguments: &[&str]| -> Result<String> {
         let mut command = Command::new(program());
@@ -41,8 +42,9 @@ async fn sites_outlive_the_up_command() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "cluster: make test-cluster"]
 async fn next_run_cleans_up_after_a_crash() -> Result<()> {
-    let Some(_turn) = turn("a crash").await? else { return Ok(()) };
+    let _turn = TURN.lock().await;
     let (first, second) = (directory()?, directory()?);
     let mut command = Command::new(program());
     let mut crashing =
@@ -71,8 +73,9 @@ async fn next_run_cleans_up_after_a_crash() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "cluster: make test-cluster"]
 async fn spawned_process_ends_with_its_space() -> Result<()> {
-    let Some(_turn) = turn("a space").await? else { return Ok(()) };
+    let _turn = TURN.lock().await;
     let directory = directory()?;
     let testbed = Testbed::new(directory.path()).await?;
     let (a, b) = (testbed.space("a").await?, testbed.space("b").await?);

@@ -11,16 +11,11 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use anyhow::Result;
-use tokio::sync::{Mutex, MutexGuard};
-use verbund_testbed::{Testbed, may_run};
+use tokio::sync::Mutex;
+use verbund_testbed::Testbed;
 
 /// Runs one test at a time, because they share the machine's memory and processors.
 static TURN: Mutex<()> = Mutex::const_new(());
-
-/// Waits for its turn. Returns `None` if root is missing and that is allowed.
-async fn turn(what: &str) -> Result<Option<MutexGuard<'static, ()>>> {
-    if may_run(what)? { Ok(Some(TURN.lock().await)) } else { Ok(None) }
-}
 
 /// Creates a directory that is deleted on drop. Its path is short, because the path of a socket may
 /// have at most 107 bytes.
@@ -35,7 +30,7 @@ fn program() -> PathBuf {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "long: make e2e WHAT=long"]
 async fn two_sites_survive_faults_and_leave_no_traces() -> Result<()> {
-    let Some(_turn) = turn("two sites side by side").await? else { return Ok(()) };
+    let _turn = TURN.lock().await;
     let directory = directory()?;
     let start = Instant::now();
     let testbed = Testbed::new(directory.path()).await?;

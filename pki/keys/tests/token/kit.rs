@@ -77,7 +77,7 @@ pub fn module() -> PathBuf {
         "/usr/lib/pkcs11/libsofthsm2.so",
     ];
     let found = known.iter().map(Path::new).find(|path| path.exists());
-    found.expect("SoftHSM2 is missing: .ci/install/prerequisites installs it").to_owned()
+    found.expect("SoftHSM2 is missing: make test-system installs it").to_owned()
 }
 
 impl Soft {

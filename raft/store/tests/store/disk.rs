@@ -35,13 +35,14 @@ fn commit_and_refresh_measure_free_space() {
 struct SmallDisk(tempfile::TempDir);
 
 impl SmallDisk {
-    fn mount() -> Option<Self> {
+    fn mount() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let mounted = Command::new("mount")
             .args(["-t", "tmpfs", "-o", "size=4m", "tmpfs"])
             .arg(dir.path())
-            .output();
-        mounted.is_ok_and(|output| output.status.success()).then_some(Self(dir))
+            .status();
+        assert!(mounted.unwrap().success(), "mounting needs root");
+        Self(dir)
     }
 }
 
@@ -52,11 +53,9 @@ impl Drop for SmallDisk {
 }
 
 #[test]
+#[ignore = "cluster: make test-cluster"]
 fn small_disk_gets_low_before_it_is_full() {
-    let Some(disk) = SmallDisk::mount() else {
-        eprintln!("no right to mount: only the injected disk was tested");
-        return;
-    };
+    let disk = SmallDisk::mount();
     let options = StoreOptions {
         low_water: 1 << 20,
         free_space: DiskWatch::statvfs(),

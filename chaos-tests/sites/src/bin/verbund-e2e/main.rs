@@ -24,7 +24,7 @@ use clap::Parser;
 use futures::FutureExt as _;
 use verbund_kit::bench::ended;
 use verbund_sites::or_interrupted;
-use verbund_testbed::may_run;
+use verbund_testbed::demand_root;
 
 const NAME: &str = "verbund-e2e";
 
@@ -56,8 +56,8 @@ async fn main() -> ExitCode {
 async fn run(scenario: &Scenario) -> Result<()> {
     let needs_root =
         !matches!(scenario, Scenario::Update(_) | Scenario::Screenshots(_) | Scenario::SignIn(_));
-    if needs_root && !may_run("a run on real clusters")? {
-        return Ok(());
+    if needs_root {
+        demand_root()?;
     }
 
     let work = match scenario {
