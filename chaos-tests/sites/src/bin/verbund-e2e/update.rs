@@ -1,7 +1,7 @@
 //! Updates a federation from an earlier release to the current version, site by site, under a
 //! steady load of writes and with workloads at each site. Clients, agents and daemons of both
 //! releases work together meanwhile. One site goes back once. At the end, the coordinators switch
-//! on the newest log format.
+//! on the newest log format, if the earlier release did not have it.
 
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -88,10 +88,14 @@ pub async fn run(options: &Options) -> Result<()> {
         between: options.between,
         steps: 0,
     };
-    rollout.run(idle, !is_first_release).await?;
+    let has_new_format = rollout.run(idle, !is_first_release).await?;
 
     traffic.acknowledge(options.between).await?;
-    raise_format(&federation)?;
+    if has_new_format {
+        raise_format(&federation)?;
+    } else {
+        println!("both releases have log format {}", plan(&federation, &[0])?["switchedOn"]);
+    }
     use_old_client_and_agent(&federation, &old, "mixed-last").await?;
     traffic.acknowledge(options.between).await?;
     let history = traffic.stop().await?;
@@ -123,23 +127,29 @@ struct Rollout<'a> {
 }
 
 impl Rollout<'_> {
-    /// Updates all daemons, and the agent of the first site's cluster `idle`.
-    async fn run(&mut self, idle: usize, can_go_back: bool) -> Result<()> {
+    /// Updates all daemons, and the agent of the first site's cluster `idle`. Returns true if the
+    /// current version has a newer log format than the earlier release.
+    async fn run(&mut self, idle: usize, can_go_back: bool) -> Result<bool> {
         let new = self.federation.cli.clone();
         self.step(0, &new).await?;
         update_agent(&new, &mut self.federation.sites[0].clusters[idle])?;
         self.step(1, &new).await?;
 
-        refuses_new_format(self.federation, LAST)?;
+        let has_new_format = knows_newer_format(self.federation)?;
+        if has_new_format {
+            refuses_new_format(self.federation, LAST)?;
+        }
         self.step(LAST, &new).await?;
 
         if can_go_back {
             println!("going back to the earlier release at one site");
             self.step(LAST, self.old).await?;
-            refuses_new_format(self.federation, LAST)?;
+            if has_new_format {
+                refuses_new_format(self.federation, LAST)?;
+            }
             self.step(LAST, &new).await?;
         }
-        Ok(())
+        Ok(has_new_format)
     }
 
     /// Restarts a site's daemon with `release`, and checks that both releases still work together.
@@ -205,19 +215,29 @@ fn announce_absence(federation: &Federation) -> Result<()> {
         .map(drop)
 }
 
+/// Returns the output of `upgrade plan`, which must end with one of `codes`. Exit code 5 means that
+/// a node knows a newer log format.
+fn plan(federation: &Federation, codes: &[i32]) -> Result<Value> {
+    let arguments = ["--context", COORDINATOR, "upgrade", "plan", "-o", "json"];
+    Ok(serde_json::from_str(&federation.cli.run_to(&arguments, codes)?)?)
+}
+
+/// Returns true if a node knows a newer log format than the one in use.
+fn knows_newer_format(federation: &Federation) -> Result<bool> {
+    let formats = plan(federation, &[0, 5])?;
+    let nodes = formats["nodes"].as_array().into_iter().flatten();
+    let newest = nodes.filter_map(|node| node["known"].as_u64()).max();
+
+    let both = newest.zip(formats["switchedOn"].as_u64());
+    let (newest, in_use) = both.with_context(|| format!("no log formats in {formats}"))?;
+    Ok(newest > in_use)
+}
+
 /// Switches on all log formats that the current version knows.
 fn raise_format(federation: &Federation) -> Result<()> {
-    // Exit code 5 means that a format can be switched on.
-    let plan = |code| -> Result<Value> {
-        let out = federation
-            .cli
-            .run_to(&["--context", COORDINATOR, "upgrade", "plan", "-o", "json"], &[code])?;
-        Ok(serde_json::from_str(&out)?)
-    };
-
-    let before = plan(5)?;
+    let before = plan(federation, &[5])?;
     federation.switch_all_on()?;
-    let after = plan(0)?;
+    let after = plan(federation, &[0])?;
     println!("raised the log format from {} to {}", before["switchedOn"], after["switchedOn"]);
     Ok(())
 }
