@@ -14,14 +14,15 @@ use crate::setup::Location;
 /// Tests that a workload with PostgreSQL survives the loss of its site with all rows. Needs root.
 #[derive(Args)]
 pub struct Options {
-    /// The directory that .ci/install/databases prints.
+    /// The directory that .ci/install/databases prints. Without it, NetworkPolicies have no effect,
+    /// and the cases closed, no-operator, backup and the upgrades fail.
     #[arg(long, value_name = "DIRECTORY")]
-    programs: PathBuf,
+    programs: Option<PathBuf>,
     /// Profile of timings.
     #[arg(long, value_parser = ["standard", "quick"], default_value = "quick")]
     timings: String,
     /// Versions of CloudNativePG.
-    #[arg(long, value_enum, default_value_t)]
+    #[arg(long, value_enum, default_value_t, requires = "programs")]
     operators: Operators,
     /// Runs the random faults of these seeds instead of the cases, separated by commas.
     #[arg(long, value_name = "SEED", value_delimiter = ',', conflicts_with = "only")]
@@ -75,7 +76,9 @@ async fn run_federation(options: &Options, cases: &[Case]) -> Result<()> {
     let mut trial = Trial::prepare(federation).await?;
 
     let ended = async {
-        trial.extend(DatabasePrograms(options.programs.clone()), options.operators).await?;
+        if let Some(programs) = &options.programs {
+            trial.extend(DatabasePrograms(programs.clone()), options.operators).await?;
+        }
         if !options.seeds.is_empty() {
             return run_seeds(options, &mut trial).await;
         }
