@@ -34,6 +34,8 @@ pub enum Case {
     BadInput,
     /// Hard: the active claim is deleted.
     ClaimDeleted,
+    /// Control: the checker must report a mail of Dovecot whose file is deleted by hand.
+    FileDeleted,
     /// A third cluster becomes the standby before the workload moves back.
     Third,
     /// Hard: the site is lost during the first copy.
@@ -64,6 +66,7 @@ impl Case {
             Self::MovingFiles | Self::TwoFailovers | Self::ClaimDeleted | Self::FirstCopy => {
                 Some("hard")
             }
+            Self::FileDeleted => Some("controls"),
             _ => (self >= Self::WithoutRule2).then_some("controls"),
         }
     }
@@ -74,6 +77,7 @@ impl Case {
         match self {
             Self::Rules | Self::Failovers | Self::Moves | Self::Third => true,
             Self::Certificate | Self::WithoutPassword => application == Application::Mediawiki,
+            Self::FileDeleted => application == Application::Dovecot,
             _ => application == first,
         }
     }
@@ -156,7 +160,8 @@ impl Case {
             Self::BadInput => add(&name, trial.bad_input().await?),
             Self::ClaimDeleted | Self::WithoutRule2 => add(&name, trial.claim_deleted().await?),
             Self::Third => add(&name, trial.there_and_back(Loss::LinkCut, 0, true).await?),
-            // These two end with an application that lacks its files or its database.
+            // These three end with an application that lacks files or its database.
+            Self::FileDeleted => return trial.reports_deleted_file().await,
             Self::FirstCopy => return trial.first_copy().await.map(|outcome| add(&name, outcome)),
             Self::WithoutPassword => return trial.fails_without_password().await,
         }

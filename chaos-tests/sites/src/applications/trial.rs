@@ -120,6 +120,29 @@ impl<'a> Trial<'a> {
         self.checker.judge(&items, &missing)
     }
 
+    /// Deletes the file of a new item at the active copy. Fails unless the checker reports the loss.
+    pub(super) async fn reports_deleted_file(&mut self) -> Result<()> {
+        let roles = self.ready().await?;
+        // After this check, no earlier window excuses a new item.
+        self.check_recent().await?;
+        self.answers(roles.active).await?;
+
+        let item = self.client.items().last().context("no item was acknowledged")?.number;
+        let content = client::contents(&[item])?.pop().context("the item has no content")?;
+        let deleted = self.workload.volume(roles.active).await?.delete_containing(&content)?;
+        ensure!(deleted > 0, "no file contains the item {item}");
+
+        let checked = self.check_recent().await;
+        let error = checked.err().context("the checker did not report the deleted file")?;
+        ensure!(
+            format!("{error:#}").contains("LOST"),
+            "the control failed for another reason than a missing file: {error:#}"
+        );
+        println!("  as expected: {error:#}");
+        self.checker.given_up.insert(item);
+        Ok(())
+    }
+
     /// Returns the number of kept files in the log. Fails unless each late item is among the kept
     /// files on a disk, and the log counts kept files then.
     pub(super) async fn expect_late_items_kept(&self) -> Result<u64> {

@@ -32,6 +32,19 @@ impl Volume {
         self.0.join(path).exists()
     }
 
+    /// Deletes all files that contain `text`. Returns their number.
+    pub(super) fn delete_containing(&self, text: &str) -> Result<usize> {
+        let mut files = self.files("");
+        files.retain(|file| {
+            fs::read(file).is_ok_and(|bytes| String::from_utf8_lossy(&bytes).contains(text))
+        });
+
+        for file in &files {
+            fs::remove_file(file).with_context(|| format!("deleting {}", file.display()))?;
+        }
+        Ok(files.len())
+    }
+
     /// Returns all files below a folder of the volume.
     pub(super) fn files(&self, below: impl AsRef<Path>) -> Vec<PathBuf> {
         let entries = fs::read_dir(self.0.join(below)).into_iter().flatten().flatten();

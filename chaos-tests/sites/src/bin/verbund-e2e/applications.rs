@@ -74,7 +74,10 @@ impl Options {
 
 pub async fn run(options: &Options) -> Result<()> {
     let tasks = options.tasks();
-    ensure!(!tasks.is_empty(), "these cases run only with mediawiki; add it to the applications");
+    ensure!(
+        !tasks.is_empty(),
+        "these cases run only with mediawiki or dovecot; add it to the applications"
+    );
     for same in tasks.chunk_by(|one, other| one.0 == other.0) {
         println!("getting the images of {} ...", same[0].0);
         same[0].0.fetch()?;
