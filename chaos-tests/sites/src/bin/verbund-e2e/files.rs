@@ -166,6 +166,7 @@ async fn steps(federation: &mut Federation) -> Result<()> {
         &copied,
     )
     .await?;
+    control(&new).await?;
     let receivers = new
         .kubectl(&["get", "pods", "--namespace", WORKLOAD, "-l", "app=receiver", "-o", "name"])
         .await?;
@@ -208,6 +209,16 @@ async fn steps(federation: &mut Federation) -> Result<()> {
     shows("the standby receives files again", &new, "receiver", "cat sub/a", "3\n").await
 }
 
+/// Control: the old site wrote the file `late` after the cut, so the check must fail for it.
+async fn control(new: &Site) -> Result<()> {
+    let checked = prints(new, "web", "cat late 2>/dev/null || true", "late\n").await;
+    let error = checked.err().context("VOID: the standby has a file from after the cut")?;
+    let error = format!("{error:#}");
+    ensure!(error.contains(r#"prints "" at"#), "the control failed for another reason: {error}");
+    println!("control: a file from after the cut is reported as missing");
+    Ok(())
+}
+
 /// Runs a script in the volume, in the container that has the name of its Deployment.
 async fn shell(site: &Site, name: &str, script: &str) -> Result<String> {
     let (deployment, script) =
@@ -229,10 +240,12 @@ async fn shell(site: &Site, name: &str, script: &str) -> Result<String> {
 
 /// Waits until a script prints `wanted`.
 async fn shows(what: &str, site: &Site, name: &str, script: &str, wanted: &str) -> Result<()> {
-    step(what, async || {
-        let found = shell(site, name, script).await?;
-        ensure!(found == wanted, "{script} prints {found:?} at {}, not {wanted:?}", site.name());
-        Ok(())
-    })
-    .await
+    step(what, async || prints(site, name, script, wanted).await).await
+}
+
+/// Fails unless a script prints `wanted`.
+async fn prints(site: &Site, name: &str, script: &str, wanted: &str) -> Result<()> {
+    let found = shell(site, name, script).await?;
+    ensure!(found == wanted, "{script} prints {found:?} at {}, not {wanted:?}", site.name());
+    Ok(())
 }
