@@ -90,20 +90,19 @@ pub fn introduce(federation: &Federation) -> Result<()> {
 }
 
 impl Application {
-    /// Writes `document` to the home directory of the command line, with a copy of `chart` if that
-    /// exists.
+    /// Writes `document` to the home directory of the command line, with a copy of `chart`.
     pub fn new(
         (name, document): (&'static str, &str),
         claims: usize,
         setting: Option<Setting>,
         cli: &UserCli,
-        chart: &Path,
+        chart: Option<&Path>,
     ) -> Result<Self> {
         let directory = cli.path(name);
         fs::create_dir_all(&directory)?;
         let file = directory.join(format!("{name}.yaml"));
         fs::write(&file, document)?;
-        if chart.is_dir() {
+        if let Some(chart) = chart {
             let copied =
                 Command::new("cp").arg("--recursive").arg(chart).arg(&directory).status()?;
             ensure!(copied.success(), "copying {}", chart.display());

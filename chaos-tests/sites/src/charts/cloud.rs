@@ -35,7 +35,7 @@ async fn steps(workload: &mut Workload<'_>) -> Result<()> {
     introduce(workload)?;
     let chart = Path::new(&where_is("where")?).join("nextcloud");
     let document = (CLOUD, include_str!("../../charts/cloud.yaml"));
-    let application = Application::new(document, 2, None, workload.cli(), &chart)?;
+    let application = Application::new(document, 2, None, workload.cli(), Some(chart.as_path()))?;
     let database = include_str!("../../charts/cloud-db.yaml").replace("$IMAGE", &postgres_image()?);
     fs::write(workload.cli().path(CLOUD).join("db.yaml"), database)?;
 

@@ -18,26 +18,41 @@ use crate::Federation;
 /// Number of volumes at each site, and the size of each in GiB.
 const VOLUMES: (usize, u32) = (16, 8);
 
+/// The applications whose chart comes from `.ci/install/charts`.
+const WITH_CHART: [&str; 2] = ["nextcloud", "zammad"];
+
 /// How long an agent may take to report what its cluster offers.
 const MEASURED: Duration = Duration::from_secs(60);
 
-/// Returns all applications with a document. Fails if the charts are missing.
-pub fn applications(cli: &UserCli) -> Result<Vec<Application>> {
-    let charts = where_is("where")?;
-    let charts = Path::new(&charts);
+/// Returns the applications that `only` names, or all if it is empty. Fails if one of them lacks its
+/// chart.
+pub fn applications(cli: &UserCli, only: &[String]) -> Result<Vec<Application>> {
     let setting =
         |deployment, variable, value, next| Some(Setting { deployment, variable, value, next });
     let limit = setting("nextcloud", "PHP_MEMORY_LIMIT", "512M", "1024M");
     let pool = setting("zammad-railsserver", "POSTGRESQL_OPTIONS", "pool=50", "pool=60");
-    let new = |document: (&'static str, &str), claims, setting| {
-        Application::new(document, claims, setting, cli, &charts.join(document.0))
-    };
-    Ok(vec![
-        new(("nextcloud", include_str!("../../charts/nextcloud.yaml")), 4, limit)?,
-        new(("zammad", include_str!("../../charts/zammad.yaml")), 3, pool)?,
-        new(("stateful-set", include_str!("../../charts/stateful-set.yaml")), 1, None)?,
-        new(("custom-resource", include_str!("../../charts/custom-resource.yaml")), 1, None)?,
-    ])
+    let all = [
+        ("nextcloud", include_str!("../../charts/nextcloud.yaml"), 4, limit),
+        ("zammad", include_str!("../../charts/zammad.yaml"), 3, pool),
+        ("stateful-set", include_str!("../../charts/stateful-set.yaml"), 1, None),
+        ("custom-resource", include_str!("../../charts/custom-resource.yaml"), 1, None),
+    ];
+
+    let mut chosen = Vec::new();
+    for (name, document, claims, setting) in all {
+        if only.is_empty() || only.iter().any(|one| one == name) {
+            let charts = WITH_CHART.contains(&name).then(|| where_is("where")).transpose()?;
+            let chart = charts.map(|charts| Path::new(&charts).join(name));
+            chosen.push(Application::new(
+                (name, document),
+                claims,
+                setting,
+                cli,
+                chart.as_deref(),
+            )?);
+        }
+    }
+    Ok(chosen)
 }
 
 /// Returns a directory of `.ci/install/charts`. Fails if the script was not run.
@@ -107,6 +122,20 @@ impl Running {
         }
         Ok(())
     }
+
+    /// Control: after a volume has lost its mark, the check must fail.
+    async fn control(&self, federation: &Federation) -> Result<()> {
+        let (_, volumes) = self.volumes.first().context("no volume was marked")?;
+        volumes.delete_mark()?;
+
+        let checked = self.check(federation).await;
+        let error = checked.err().context("VOID: the check did not report the lost content")?;
+        ensure!(
+            format!("{error:#}").contains("LOST"),
+            "the control failed for another reason: {error:#}"
+        );
+        Ok(())
+    }
 }
 
 /// Applications in one federation. If one of them fails a step, it skips the next ones, and the
@@ -130,14 +159,15 @@ impl Trial {
     pub async fn prepare(federation: Federation, applications: Vec<Application>) -> Result<Self> {
         introduce(&federation)?;
 
-        let programs = where_is("programs")?;
         let mut names = BTreeSet::new();
         for application in &applications {
             names.extend(application.images(&federation)?);
         }
         let foreign = names.iter().filter(|name| !name.starts_with("verbund.de/"));
-        let images =
-            foreign.map(|name| stand_in(name, Path::new(&programs))).collect::<Result<Vec<_>>>()?;
+        let mut images = Vec::new();
+        for name in foreign {
+            images.push(stand_in(name, Path::new(&where_is("programs")?))?);
+        }
 
         let mut trial = Self {
             federation,
@@ -203,6 +233,8 @@ impl Trial {
         for one in &running {
             let there = one.check(&self.federation).await;
             self.note(one.application.name, "all volumes are complete", there);
+            let reported = one.control(&self.federation).await;
+            self.note(one.application.name, "control: lost content is reported", reported);
         }
         ensure!(
             self.failures.is_empty(),

@@ -57,6 +57,12 @@ impl Volumes {
         Ok(())
     }
 
+    /// Deletes the mark of one volume, as if that volume had been emptied.
+    pub fn delete_mark(&self) -> Result<()> {
+        let claim = self.claims.values().next().context("there is no claim")?;
+        Ok(std::fs::remove_file(claim.directory.join(MARK))?)
+    }
+
     /// Fails if one of these claims no longer exists, was replaced, or has lost its content.
     pub async fn are_there(&self, site: &Site, workload: &str) -> Result<()> {
         let now = Self::of(site, workload).await?;

@@ -13,7 +13,7 @@ use verbund_sites::{Federation, Guards, Plan};
 use crate::setup::Location;
 
 /// Runs charts of Nextcloud and Zammad, and other objects that claim volumes, on real clusters.
-/// Needs root, and .ci/install/charts.
+/// Needs root. All workloads except stateful-set and custom-resource need .ci/install/charts.
 #[derive(Args)]
 pub struct Options {
     /// Only this workload. Can be given several times [default: all].
@@ -40,9 +40,7 @@ pub async fn run(options: &Options) -> Result<()> {
 async fn run_without_copies(options: &Options, directory: &Path) -> Result<()> {
     let federation = Federation::up(directory, &Plan::of(3, Guards::Real)).await?;
 
-    let mut chosen = applications(federation.cli())?;
-    chosen
-        .retain(|one| options.only.is_empty() || options.only.iter().any(|name| name == one.name));
+    let chosen = applications(federation.cli(), &options.only)?;
     ensure!(!chosen.is_empty(), "unknown workload: {:?}", options.only);
     Trial::prepare(federation, chosen).await?.run(Duration::from_secs(options.quiet)).await
 }
