@@ -3,6 +3,7 @@
 //! Two things stand in: Keycloak issues the tokens of GitLab, and the API server's proxy for
 //! Services is the ingress.
 
+pub mod broken_image;
 pub mod jobs;
 pub mod moving_in;
 pub mod sources;

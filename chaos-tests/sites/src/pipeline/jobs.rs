@@ -11,7 +11,7 @@ use verbund_kit::{Portal, Ports, Process, Said, until_blocking};
 use verbund_testbed::{WAIT_TIMEOUT, run};
 
 use super::visitor::Visitor;
-use super::{Trial, image};
+use super::{Trial, broken_image, image};
 use crate::failover::Loss;
 use crate::keycloak::Keycloak;
 use crate::tree;
@@ -40,13 +40,7 @@ pub async fn check(trial: &mut Trial) -> Result<()> {
 
     service_account(trial, &entrance).await?;
     refusals(trial, &entrance).await?;
-
-    // The control: without steps, a release that replaces all pods at once takes the name down.
-    let visitor = Visitor::start(trial)?;
-    let recreate = "sed -i 's/^  selector: {matchL/  strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 1}}\\n&/' base/web.yaml";
-    person(trial, &format!("{recreate}\n{} || true", trial.release("broken", "--wait=15s")))?;
-    ensure!(visitor.end().await.is_err(), "the visitor does not notice an outage");
-    person(trial, &format!("git checkout -q .\n{}", trial.release("1", "--wait")))?;
+    broken_image::control(trial).await?;
 
     stateful_set(trial)
 }

@@ -10,6 +10,7 @@ use tokio::task::JoinHandle;
 use verbund_testbed::Site;
 
 use super::Trial;
+use crate::operator::until;
 use crate::resolver::resolve_all;
 
 const HOST: &str = "kfz.dvc.example";
@@ -46,6 +47,12 @@ impl Visitor {
         ensure!(visits > 0, "nobody has visited");
         Ok(visits)
     }
+}
+
+/// Waits until a visit gets the page.
+pub(super) async fn until_served(trial: &Trial) -> Result<()> {
+    let (resolver, sites) = (trial.resolver.address, trial.sites()?);
+    until("the name answers", async || visit(resolver, &sites).await).await
 }
 
 /// Tries each address of the name, as a browser does.

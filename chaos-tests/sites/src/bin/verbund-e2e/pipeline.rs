@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result};
 use clap::{Args, ValueEnum};
-use verbund_sites::pipeline::{Trial, jobs, moving_in, sources, timing};
+use verbund_sites::pipeline::{Trial, broken_image, jobs, moving_in, sources, timing};
 
 use crate::setup::Location;
 
@@ -10,7 +10,7 @@ use crate::setup::Location;
 /// root.
 #[derive(Args)]
 pub struct Options {
-    /// The parts to run.
+    /// The parts to run. broken-image is a short form of jobs.
     #[arg(long, value_delimiter = ',', default_value = "sources,jobs,wait,sessions,moving-in")]
     only: Vec<Part>,
     /// Number of releases that are compared with kubectl.
@@ -24,6 +24,7 @@ pub struct Options {
 enum Part {
     Sources,
     Jobs,
+    BrokenImage,
     Wait,
     Sessions,
     MovingIn,
@@ -38,6 +39,7 @@ pub async fn run(options: &Options) -> Result<()> {
         let result = match part {
             Part::Sources => sources::check(&trial),
             Part::Jobs => jobs::check(&mut trial).await,
+            Part::BrokenImage => broken_image::check(&trial).await,
             Part::Wait => timing::wait(&trial, options.runs).await,
             Part::Sessions => timing::many_jobs(&trial),
             Part::MovingIn => moving_in::check(&mut trial).await,
