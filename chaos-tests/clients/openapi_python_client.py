@@ -1,4 +1,5 @@
 """Tests the client from openapi-python-client. Arguments: API FOLDER NAME"""
+import base64
 import json
 import ssl
 import sys
@@ -24,7 +25,16 @@ site = get_site.sync(sites[0].metadata.name, client=client)
 assert site.spec.land == sites[0].spec.land and len(list_nodes.sync(client=client).items) == 1
 assert get_status.sync(client=client).quorum.held
 with open(f"{folder}/{name}.json") as file:
-    done = submit_envelope.sync(client=client, body=Envelope.from_dict(json.load(file)))
+    envelope = json.load(file)
+
+# The fault: the payload changes after signing. The control: the same calls succeed with the intact envelope.
+payload = base64.b64decode(envelope["payload"]).replace(b'"title"', b'"titel"')
+damaged = Envelope.from_dict(envelope | {"payload": base64.b64encode(payload).decode()})
+refused = submit_envelope.sync_detailed(client=client, body=damaged)
+assert 400 <= refused.status_code < 500 and refused.parsed.detail, refused
+assert get_catalogue_entry.sync_detailed(name, client=client).status_code == 404
+
+done = submit_envelope.sync(client=client, body=Envelope.from_dict(envelope))
 entry = get_catalogue_entry.sync(name, client=client)
 assert entry.metadata.resource_version == done.outcome.accepted.changed.version
 print(site.metadata.name, entry.spec.document["title"])
