@@ -3,11 +3,13 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
-use std::sync::LazyLock;
+use std::process::{Command, Output, Stdio};
+use std::sync::{Arc, LazyLock};
 
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use serde_json::Value;
+use tempfile::TempDir;
+use verbund_testbed::{Process, WAIT_TIMEOUT, tail, until_blocking};
 
 /// Passphrase of all keys in the tests. It does not protect anything.
 pub const PASSPHRASE: &str = "correct horse battery staple 1949";
@@ -17,6 +19,8 @@ pub const PASSPHRASE: &str = "correct horse battery staple 1949";
 pub struct UserCli {
     home: PathBuf,
     binary: PathBuf,
+    /// A temporary home, which is deleted with the last clone.
+    _temporary: Option<Arc<TempDir>>,
 }
 
 /// Output of a command.
@@ -34,12 +38,48 @@ impl Said {
     pub fn of(command: &mut Command) -> Result<Self> {
         let arguments = format!("{:?}", Vec::from_iter(command.get_args()));
         let output = command.output().with_context(|| format!("running {arguments}"))?;
-        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        Ok(Self {
-            code: output.status.code().unwrap_or(-1),
-            out: text(output.stdout),
-            err: text(output.stderr),
+        Ok(output.into())
+    }
+
+    /// Repeats a command until its output meets the condition. Fails after [`WAIT_TIMEOUT`].
+    pub fn until(command: &mut Command, wanted: impl Fn(&Self) -> bool) -> Result<Self> {
+        let what = format!("the expected output of {:?}", Vec::from_iter(command.get_args()));
+        until_blocking(&what, WAIT_TIMEOUT, || {
+            let said = Self::of(command)?;
+            ensure!(wanted(&said), "{}", said.all());
+            Ok(said)
         })
+    }
+
+    /// Returns the exit code and both outputs, for failure messages.
+    #[must_use]
+    pub fn all(&self) -> String {
+        format!("code {}\n{}\n{}", self.code, self.out, self.err)
+    }
+
+    /// Panics if the command had another exit code.
+    #[track_caller]
+    pub fn expect(self, code: i32) -> Self {
+        assert_eq!(self.code, code, "{}", self.all());
+        self
+    }
+
+    /// Parses the output of a command with `-o json`. Panics if it is not JSON.
+    #[must_use]
+    #[track_caller]
+    pub fn json(&self) -> Value {
+        serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error}: {}", self.all()))
+    }
+}
+
+impl From<Output> for Said {
+    fn from(output: Output) -> Self {
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        Self {
+            code: output.status.code().unwrap_or(-1),
+            out: text(&output.stdout),
+            err: text(&output.stderr),
+        }
     }
 }
 
@@ -94,11 +134,16 @@ impl UserCli {
     /// Creates the user's files in `home`. Fails without a binary.
     pub fn at(home: &Path) -> Result<Self> {
         fs::create_dir_all(home)?;
-        let cli = Self { home: home.to_owned(), binary: binary()? };
-        let file = cli.passphrase_file();
-        fs::write(&file, PASSPHRASE)?;
-        fs::set_permissions(&file, fs::Permissions::from_mode(0o600))?;
+        let cli = Self { home: home.to_owned(), binary: binary()?, _temporary: None };
+        cli.secret("passphrase", PASSPHRASE)?;
         Ok(cli)
+    }
+
+    /// Creates the user's files in a temporary directory. Fails without a binary.
+    pub fn temporary() -> Result<Self> {
+        let home = tempfile::tempdir()?;
+        let cli = Self::at(home.path())?;
+        Ok(Self { _temporary: Some(Arc::new(home)), ..cli })
     }
 
     /// Uses another binary, for example of an earlier release.
@@ -116,6 +161,18 @@ impl UserCli {
     #[must_use]
     pub fn path(&self, name: &str) -> PathBuf {
         self.home.join(name)
+    }
+
+    /// Like [`UserCli::path`], as text for an argument.
+    #[must_use]
+    pub fn text(&self, name: &str) -> String {
+        self.path(name).display().to_string()
+    }
+
+    /// Writes a file to which only its owner has access.
+    pub fn secret(&self, name: &str, content: &str) -> Result<()> {
+        fs::write(self.path(name), content)?;
+        Ok(fs::set_permissions(self.path(name), fs::Permissions::from_mode(0o600))?)
     }
 
     /// Returns a command that runs with a clean environment and English output.
@@ -149,6 +206,52 @@ impl UserCli {
         command
             .env("VERBUND_PASSPHRASE_SOURCE", format!("file:{}", self.passphrase_file().display()));
         command
+    }
+
+    /// Like [`UserCli::command`], without a source of passphrases.
+    #[must_use]
+    pub fn bare_command(&self, arguments: &[&str]) -> Command {
+        let mut command = self.command(arguments);
+        command.env_remove("VERBUND_PASSPHRASE_SOURCE");
+        command
+    }
+
+    /// Starts a command in the background, and appends its output to `log`.
+    pub fn spawn(&self, arguments: &[&str], log: &Path) -> Result<Process> {
+        let name = format!("verbund {}", arguments.join(" "));
+        Process::spawn(&name, &mut self.command(arguments), log)
+    }
+
+    /// Like [`UserCli::say`], but panics if the binary cannot be started.
+    pub fn call(&self, arguments: &[&str]) -> Said {
+        self.say(arguments).unwrap_or_else(|error| panic!("{error:#}"))
+    }
+
+    /// Like [`UserCli::call`], without a source of passphrases.
+    pub fn bare(&self, arguments: &[&str]) -> Said {
+        Said::of(&mut self.bare_command(arguments)).unwrap_or_else(|error| panic!("{error:#}"))
+    }
+
+    /// Repeats a command until its output meets the condition. Panics, with the ends of the logs,
+    /// after [`WAIT_TIMEOUT`].
+    #[track_caller]
+    pub fn until(&self, arguments: &[&str], wanted: impl Fn(&Said) -> bool) -> Said {
+        match Said::until(&mut self.command(arguments), wanted) {
+            Ok(said) => said,
+            Err(error) => panic!("{error:#}\n{}", self.logs()),
+        }
+    }
+
+    /// Returns the ends of the logs in the user's home: `*.log`, and `*/log` of sites.
+    fn logs(&self) -> String {
+        let paths = fs::read_dir(&self.home).into_iter().flatten().flatten();
+        let paths = paths.map(|entry| entry.path()).flat_map(|path| [path.join("log"), path]);
+        paths
+            .filter(|path| path.ends_with("log") || path.extension().is_some_and(|e| e == "log"))
+            .filter(|path| path.is_file())
+            .map(|path| format!("--- {}\n{}", path.display(), tail(&path)))
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 
     /// Runs a command to its end. Accepts any exit code.
@@ -190,7 +293,7 @@ impl UserCli {
 
     /// Creates a key, and returns the public key.
     pub fn new_key(&self, kind: &str, name: &str) -> Result<String> {
-        let path = self.path(name).display().to_string();
+        let path = self.text(name);
         self.run(&["keys", "new", "--kind", kind, "--out", &path])?;
         Ok(self.run(&["keys", "show", &path, "-o", "name"])?.trim().to_owned())
     }

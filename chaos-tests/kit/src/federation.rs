@@ -112,36 +112,19 @@ impl Federation {
         let mut first = Site::new(directory.path(), 1, settings.network(0), &cli, &settings.extra)?;
         let links = settings.link(0, &mut first, &cli)?.into_iter().collect();
 
-        let mut arguments: Vec<String> = ["found", "--name", NAME].map(String::from).into();
-        for number in 1..=settings.coordinators {
-            let key = cli.new_key("coordinator", &coordinator(number))?;
-            arguments.extend(["--coordinator".to_owned(), key]);
+        let coordinators = (1..=settings.coordinators)
+            .map(|number| cli.new_key("coordinator", &coordinator(number)))
+            .collect::<Result<Vec<_>>>()?;
+        let key = cli.new_key("user", &administrator(&first))?;
+        let mut more: Vec<&str> = Vec::new();
+        if let Some(url) = settings.pki_url {
+            more.extend(["--pki-url", url]);
         }
-        let administrator = cli.new_key("user", &administrator(&first))?;
-        let (threshold, address) = (settings.threshold.to_string(), first.peer_address());
-        let data = first.data_dir().display().to_string();
-        let rest = [
-            ["--threshold", &threshold],
-            ["--organisation", &first.organisation],
-            ["--display-name", &first.organisation],
-            ["--role", "koordinierungsstelle"],
-            ["--role", "plattformbetreiber"],
-            ["--role", "softwarebetreiber"],
-            ["--administrator", "admin"],
-            ["--administrator-key", &administrator],
-            ["--site", &first.name],
-            ["--land", first.land],
-            ["--address", &address],
-            ["--data-dir", &data],
-        ];
-        arguments.extend(rest.as_flattened().iter().map(|text| (*text).to_owned()));
-        arguments.extend(settings.pki_url.map(|url| format!("--pki-url={url}")));
         // Earlier releases do not know the option, and found with the timings of `quick`.
         if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
-            arguments.extend(["--timings", settings.timings].map(String::from));
+            more.extend(["--timings", settings.timings]);
         }
-
-        cli.run(&arguments.iter().map(String::as_str).collect::<Vec<_>>())?;
+        first.found(&cli, ("admin", key.as_str()), &coordinators, settings.threshold, &more)?;
 
         let id = FederationId(verbund_model::Hash::default());
         let mut federation = Self { sites: vec![first], cli, id, settings, links, directory };
@@ -216,8 +199,7 @@ impl Federation {
             &key,
         ];
         self.cli.run(&[&create[..], &whose[..]].concat())?;
-        let data = site.data_dir().display().to_string();
-        self.cli.run(&["init", "--site", &site.name, "--federation", NAME, "--data-dir", &data])?;
+        site.init(&self.cli, &[])?;
         self.sites.push(site);
         Ok(self.sites.len() - 1)
     }
@@ -310,12 +292,7 @@ impl Federation {
 
     /// Creates a context that uses a site, and the key file with this name.
     pub fn add_context(&self, name: &str, site: usize, key: &str) -> Result<()> {
-        let (address, data) =
-            (self.sites[site].admin_address(), self.sites[site].data_dir().display().to_string());
-        let key = format!("file:{}", self.cli.path(key).display());
-        let arguments =
-            ["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key];
-        self.cli.run(&arguments).map(drop)
+        self.sites[site].add_context(&self.cli, name, key)
     }
 
     /// Creates a user of the first organisation who may write catalogue entries. The key is only in

@@ -41,6 +41,7 @@ pub mod serving;
 pub mod site;
 pub mod tls;
 pub mod traffic;
+pub mod wait;
 pub mod web;
 
 pub use author::{Author, Session};
@@ -57,4 +58,7 @@ pub use replay::Replay;
 pub use seed::seeded;
 pub use serving::Serving;
 pub use site::{Site, SiteNetwork};
-pub use verbund_testbed::{Process, Signal, Usage, until_async, until_blocking, usage_of};
+pub use verbund_testbed::{
+    Process, Signal, Usage, WAIT_TIMEOUT, until_async, until_blocking, usage_of,
+};
+pub use wait::until_true;

@@ -11,6 +11,7 @@ use verbund_tls::Address;
 use crate::api::ApiEndpoint;
 use crate::cli::UserCli;
 use crate::cluster::Cluster;
+use crate::federation::NAME;
 use crate::ports::Ports;
 
 /// How long a daemon may take until it is ready.
@@ -62,6 +63,10 @@ pub struct Site {
     pub metrics_port: u16,
     /// Port for the agents of its clusters.
     pub agents_port: u16,
+    /// Port for revocation lists. The daemon listens on it only with `listen.pki`.
+    pub pki_port: u16,
+    /// Port for trust bundles. The daemon listens on it only with `listen.bundle`.
+    pub bundle_port: u16,
     pub clusters: Vec<Cluster>,
     /// Port of a delayed link, which peers use instead of `peer_port`.
     pub advertised_port: Option<u16>,
@@ -92,6 +97,8 @@ impl Site {
             admin_port: Ports::free()?,
             metrics_port: Ports::free()?,
             agents_port: Ports::free()?,
+            pki_port: Ports::free()?,
+            bundle_port: Ports::free()?,
             clusters: Vec::new(),
             advertised_port: None,
             endpoint: None,
@@ -173,14 +180,69 @@ impl Site {
         Ok(())
     }
 
+    /// Creates the site's keys. `more` are further arguments of `verbund init`.
+    pub fn init(&self, cli: &UserCli, more: &[&str]) -> Result<()> {
+        let data = self.data_dir().display().to_string();
+        let init = ["init", "--site", &self.name, "--federation", NAME, "--data-dir", &data];
+        cli.run(&[&init[..], more].concat()).map(drop)
+    }
+
+    /// Founds a federation at this site, without starting it. `administrator` is a name and a public
+    /// key, and `coordinators` are public keys. `more` are further arguments of `verbund found`.
+    pub fn found(
+        &self,
+        cli: &UserCli,
+        administrator: (&str, &str),
+        coordinators: &[String],
+        threshold: usize,
+        more: &[&str],
+    ) -> Result<()> {
+        let (threshold, address) = (threshold.to_string(), self.peer_address());
+        let data = self.data_dir().display().to_string();
+        let options = [
+            ["--threshold", &threshold],
+            ["--organisation", &self.organisation],
+            ["--display-name", &self.organisation],
+            ["--role", "koordinierungsstelle"],
+            ["--role", "plattformbetreiber"],
+            ["--role", "softwarebetreiber"],
+            ["--administrator", administrator.0],
+            ["--administrator-key", administrator.1],
+            ["--site", &self.name],
+            ["--land", self.land],
+            ["--address", &address],
+            ["--data-dir", &data],
+        ];
+
+        let mut arguments = vec!["found", "--name", NAME];
+        arguments.extend(coordinators.iter().flat_map(|key| ["--coordinator", key.as_str()]));
+        arguments.extend_from_slice(options.as_flattened());
+        arguments.extend_from_slice(more);
+        cli.run(&arguments).map(drop)
+    }
+
+    /// Creates a context that uses this site, and the user's key file with the name `key`.
+    pub fn add_context(&self, cli: &UserCli, name: &str, key: &str) -> Result<()> {
+        let (address, data) = (self.admin_address(), self.data_dir().display().to_string());
+        let key = format!("file:{}", cli.text(key));
+        let arguments =
+            ["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key];
+        cli.run(&arguments).map(drop)
+    }
+
+    /// Starts a daemon that belongs to the caller, and is killed on drop. Does not wait.
+    pub fn serve(&self, cli: &UserCli) -> Result<Process> {
+        let config = self.config().display().to_string();
+        let mut command = cli.command_in(&self.network.enter, &["serve", "--config", &config]);
+        Process::spawn(&self.name, &mut command, &self.log())
+    }
+
     /// Starts the daemon without waiting.
     pub fn launch(&mut self, cli: &UserCli) -> Result<()> {
         if self.process.is_some() {
             bail!("{} runs already", self.name);
         }
-        let config = self.config().display().to_string();
-        let mut command = cli.command_in(&self.network.enter, &["serve", "--config", &config]);
-        self.process = Some(Process::spawn(&self.name, &mut command, &self.log())?);
+        self.process = Some(self.serve(cli)?);
         Ok(())
     }
 

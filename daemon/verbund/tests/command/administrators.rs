@@ -1,36 +1,22 @@
 //! Coordinators help an organisation whose only administrator has lost the key.
 
-use crate::cli::sites::{Site, found};
-use crate::cli::{UserCli, json};
+use verbund_kit::UserCli;
+
+use crate::sites::{found, site_with_pki};
 
 #[test]
 fn coordinators_appoint_an_administrator() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     let _running = found(&cli, &nord);
     let by = |context: &str, arguments: &[&str]| {
-        cli.run(&[&["--lang", "en", "--context", context], arguments].concat())
+        cli.call(&[&["--lang", "en", "--context", context], arguments].concat())
     };
-    let address = format!("127.0.0.1:{}", nord.admin);
-    let context = |name: &str| {
-        let (data, key) = (cli.text("nord/data"), format!("file:{}", cli.text(name)));
-        cli.run(&[
-            "context",
-            "add",
-            name,
-            "--address",
-            &address,
-            "--data-dir",
-            &data,
-            "--key",
-            &key,
-        ])
-        .expect(0);
-    };
-    let federation = json(&by("one", &["get", "federations", "-o", "json"]).expect(0));
+    let context = |name: &str| nord.add_context(&cli, name, name).unwrap();
+    let federation = by("one", &["get", "federations", "-o", "json"]).expect(0).json();
     let first =
         federation["items"][0]["spec"]["coordinators"]["keys"][0].as_str().unwrap().to_owned();
-    let second = cli.key("coordinator", "two");
+    let second = cli.new_key("coordinator", "two").unwrap();
     context("two");
     let two = [
         "proposal",
@@ -48,14 +34,14 @@ fn coordinators_appoint_an_administrator() {
     assert!(said.out.contains("administrator-alone"), "{}", said.all());
 
     // Coordinators cannot add a key as administrators do. The error names the command for them.
-    let new = cli.key("user", "berta");
+    let new = cli.new_key("user", "berta").unwrap();
     let said =
         by("one", &["user", "add-key", "anna", "--org", "dataport", "--key", &new]).expect(1);
-    assert!(said.talk.contains("verbund create administrator dataport"), "{}", said.all());
+    assert!(said.err.contains("verbund create administrator dataport"), "{}", said.all());
     let appoint =
         ["org", "appoint-administrator", "dataport", "--user", "berta", "--key", &new, "--yes"];
     by("one", &appoint).expect(8);
-    let proposals = json(&by("two", &["get", "proposals", "-o", "json"]).expect(0));
+    let proposals = by("two", &["get", "proposals", "-o", "json"]).expect(0).json();
     let waits = proposals["items"]
         .as_array()
         .unwrap()
@@ -76,7 +62,7 @@ fn coordinators_appoint_an_administrator() {
         |said| said.out.contains("appoints berta as an administrator of dataport"),
     );
     context("berta");
-    let keys = json(&by("berta", &["get", "keys", "-o", "json"]).expect(0));
+    let keys = by("berta", &["get", "keys", "-o", "json"]).expect(0).json();
     let is_lost = |key: &&serde_json::Value| key["spec"]["owner"]["user"]["user"] == "anna";
     let lost = keys["items"].as_array().unwrap().iter().find(is_lost).unwrap();
     let lost = &lost["metadata"]["name"].as_str().unwrap()[..12];

@@ -1,11 +1,11 @@
 //! A fork alarm blocks writes until an operator clears it. Its message names the command for that.
 
 use verbund_identity::{Head, SignedHead};
+use verbund_kit::UserCli;
 use verbund_model::{FederationId, Hash, NodeId};
 use verbund_node::{Alarm, RaisedAlarm};
 
-use crate::cli::UserCli;
-use crate::cli::sites::{Site, found};
+use crate::sites::{found, site_with_pki};
 
 /// Returns the alarm that a node stores after it saw two voters with different histories.
 fn fork() -> RaisedAlarm {
@@ -30,14 +30,14 @@ fn fork() -> RaisedAlarm {
 
 #[test]
 fn writes_continue_after_clearing_a_fork_alarm() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     drop(found(&cli, &nord));
     let kept = cli.path("nord/data/state/alarms/fork-1-0.json");
     std::fs::write(&kept, serde_json::to_vec(&fork()).unwrap()).unwrap();
-    let running = nord.serve(&cli);
+    let running = nord.serve(&cli).unwrap();
 
-    let (key, data) = (cli.key("user", "paul"), cli.text("nord/data"));
+    let (key, data) = (cli.new_key("user", "paul").unwrap(), cli.text("nord/data"));
     let mut create =
         vec!["--lang", "en", "--context", "one", "org", "create", "amt", "--display-name", "Amt"];
     create.extend([
@@ -48,29 +48,29 @@ fn writes_continue_after_clearing_a_fork_alarm() {
         "--administrator-key",
         &key,
     ]);
-    let said = cli.until(&create, |said| said.talk.contains("forked"));
-    assert!(said.talk.contains("verbund node clear-alarms"), "{}", said.all());
+    let said = cli.until(&create, |said| said.err.contains("forked"));
+    assert!(said.err.contains("verbund node clear-alarms"), "{}", said.all());
 
     let clear = ["--lang", "en", "alarm", "clear", "--data-dir", &data];
-    let said = cli.run(&clear).expect(2);
+    let said = cli.call(&clear).expect(2);
     assert!(
-        said.talk.contains("forked") && said.talk.contains("--yes"),
+        said.err.contains("forked") && said.err.contains("--yes"),
         "without a terminal, the command needs --yes: {}",
         said.all()
     );
     assert!(kept.exists());
-    let said = cli.run(&[&clear[..], &["--yes"]].concat()).expect(0);
+    let said = cli.call(&[&clear[..], &["--yes"]].concat()).expect(0);
     assert!(said.out.contains("writes again"), "{}", said.all());
-    cli.until(&create, |said| said.code == Some(0));
+    cli.until(&create, |said| said.code == 0);
     assert!(kept.with_extension("cleared").exists(), "the cleared alarm is kept as evidence");
-    assert!(cli.run(&clear).expect(0).out.contains("no alarms to clear"));
+    assert!(cli.call(&clear).expect(0).out.contains("no alarms to clear"));
 
     // With the daemon stopped.
     drop(running);
     std::fs::write(&kept, serde_json::to_vec(&fork()).unwrap()).unwrap();
-    let said = cli.run(&[&clear[..], &["--yes"]].concat()).expect(0);
+    let said = cli.call(&[&clear[..], &["--yes"]].concat()).expect(0);
     assert!(said.out.contains("when it starts"), "{}", said.all());
-    let _running = nord.serve(&cli);
-    cli.until(&["--context", "one", "status"], |said| matches!(said.code, Some(0 | 4)));
+    let _running = nord.serve(&cli).unwrap();
+    cli.until(&["--context", "one", "status"], |said| matches!(said.code, 0 | 4));
     assert!(!kept.exists());
 }

@@ -4,16 +4,16 @@
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use time::OffsetDateTime;
 use verbund_keys::{
     Certificate, RevocationList, check_certificate, check_names, check_pointers, check_revocation,
     is_signed_by,
 };
+use verbund_kit::{Site, UserCli, until_true};
 
-use crate::cli::UserCli;
-use crate::cli::sites::{Site, found, join};
+use crate::sites::{found, join, site_with_pki};
 
 /// Requests from clients outside the federation.
 trait Outside {
@@ -26,14 +26,14 @@ trait Outside {
 impl Outside for Site {
     /// Returns status, content type and body from the listener without TLS.
     fn get(&self, path: &str) -> (u16, String, Vec<u8>) {
-        http(&format!("127.0.0.1:{}", self.pki), path)
+        http(&format!("127.0.0.1:{}", self.pki_port), path)
     }
 
     /// Sends a request to the bundle listener. Returns what openssl prints about the connection,
     /// with the answer. Like many HTTP clients, openssl does not name a protocol (ALPN).
     fn tls(&self, cli: &UserCli, path: &str) -> String {
         let root = cli.text(&format!("{}/data/keys/root.pem", self.name));
-        let at = format!("127.0.0.1:{}", self.bundle);
+        let at = format!("127.0.0.1:{}", self.bundle_port);
         let arguments =
             ["s_client", "-connect", &at, "-CAfile", &root, "-showcerts", "-ign_eof", "-tls1_3"];
         let mut child = Command::new("openssl")
@@ -60,23 +60,16 @@ impl Outside for Site {
 
     /// Waits until the site serves a revocation list that meets the condition, and returns it.
     fn list(&self, path: &str, wanted: impl Fn(&RevocationList) -> bool) -> RevocationList {
-        let begun = Instant::now();
-        loop {
+        let mut found = None;
+        until_true(&format!("{} did not serve the expected list at {path}", self.name), || {
             let (status, kind, body) = self.get(path);
             if status == 200 {
                 assert_eq!(kind, "application/pkix-crl");
-                let list = RevocationList::from_der(body).unwrap();
-                if wanted(&list) {
-                    return list;
-                }
+                found = Some(RevocationList::from_der(body).unwrap());
             }
-            assert!(
-                begun.elapsed() < Duration::from_secs(90),
-                "{} did not serve the expected revocation list at {path}",
-                self.name
-            );
-            std::thread::sleep(Duration::from_millis(200));
-        }
+            found.as_ref().is_some_and(&wanted)
+        });
+        found.unwrap()
     }
 }
 
@@ -124,8 +117,8 @@ fn json(said: &str) -> serde_json::Value {
 
 #[test]
 fn sites_serve_valid_bundles_and_revocation_lists() {
-    let cli = UserCli::new();
-    let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let at_nord = found(&cli, &nord);
     let at_sued = join(&cli, &sued, "DE-BY");
 
@@ -135,7 +128,8 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     let chain = certificates(&shown);
     let (leaf, ca) = (&chain[0], &chain[1]);
     let info = leaf.info().unwrap();
-    let list_path = info.list_urls[0].split_once(&format!(":{}", nord.pki)).unwrap().1.to_owned();
+    let list_path =
+        info.list_urls[0].split_once(&format!(":{}", nord.pki_port)).unwrap().1.to_owned();
     let list = nord.list(&list_path, |_| true);
     let now = OffsetDateTime::now_utc();
     assert_eq!(check_certificate(leaf.der(), now).unwrap(), []);
@@ -143,8 +137,9 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     assert_eq!(check_pointers(ca.der(), fetch).unwrap(), []);
     assert_eq!(check_revocation(leaf.der(), std::slice::from_ref(&list), now).unwrap(), []);
     assert_eq!(check_names(leaf.der(), &["127.0.0.1", "spiffe://nord.dvc/node/0.1"]).unwrap(), []);
-    let (status, kind, root) = nord
-        .get(ca.info().unwrap().issuer_urls[0].split_once(&format!(":{}", nord.pki)).unwrap().1);
+    let (status, kind, root) = nord.get(
+        ca.info().unwrap().issuer_urls[0].split_once(&format!(":{}", nord.pki_port)).unwrap().1,
+    );
     assert_eq!((status, kind.as_str()), (200, "application/pkix-cert"));
     assert!(is_signed_by(ca, &Certificate::from_der(root).unwrap()));
     assert_eq!(nord.get("/crl/00.crl").0, 404);
@@ -176,10 +171,10 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     assert_eq!(sued.list(&list_path, |_| true).issuer(), list.issuer());
 
     // anna gets a certificate to read. Once it is revoked, the lists of both sites contain it.
-    cli.run(&["--context", "anna", "get", "sites"]).expect(0);
+    cli.call(&["--context", "anna", "get", "sites"]).expect(0);
     let data = cli.text("nord/data");
     let issued =
-        json(&cli.run(&["keys", "issued", "--data-dir", &data, "-o", "json"]).expect(0).out);
+        json(&cli.call(&["keys", "issued", "--data-dir", &data, "-o", "json"]).expect(0).out);
     let hers: Vec<_> = issued
         .as_array()
         .unwrap()
@@ -202,11 +197,11 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
         &data,
     ];
     assert!(
-        cli.run(&revoke).expect(2).talk.contains("--yes"),
+        cli.call(&revoke).expect(2).err.contains("--yes"),
         "without a terminal, the command needs --yes"
     );
-    cli.run(&[&revoke[..], &["--yes"]].concat()).expect(0);
-    let said = cli.run(&["--lang", "en", "keys", "issued", "--data-dir", &data]).expect(0);
+    cli.call(&[&revoke[..], &["--yes"]].concat()).expect(0);
+    let said = cli.call(&["--lang", "en", "keys", "issued", "--data-dir", &data]).expect(0);
     assert!(said.out.contains("revoked"), "{}", said.out);
     let is_revoked = |list: &RevocationList| {
         list.revoked().iter().any(|entry| entry.serial == serial_bytes(&serial))
@@ -216,31 +211,31 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     sued.list(&list_path, is_revoked);
     // An unknown serial number is an error, not a success without an effect.
     let said = cli
-        .run(&["--lang", "en", "keys", "revoke", "4a4a", "--yes", "--data-dir", &data])
+        .call(&["--lang", "en", "keys", "revoke", "4a4a", "--yes", "--data-dir", &data])
         .expect(1);
-    assert!(said.talk.contains("keys issued"), "{}", said.talk);
+    assert!(said.err.contains("keys issued"), "{}", said.err);
 
     // The firewall rules contain both listeners.
     let said = cli
-        .run(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord.yaml")])
+        .call(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord/verbund.yaml")])
         .expect(0);
     assert!(
-        said.out.contains(&nord.pki.to_string()) && said.out.contains("SPIFFE"),
+        said.out.contains(&nord.pki_port.to_string()) && said.out.contains("SPIFFE"),
         "{}",
         said.out
     );
 
     // The revocation lists survive a restart, and their sequence numbers continue.
     drop((at_nord, at_sued));
-    let _at_sued = sued.serve(&cli);
+    let _at_sued = sued.serve(&cli).unwrap();
     assert!(sued.list(&list_path, is_revoked).number() >= newer.number());
 }
 
 /// Clients would keep the old bundle if they got an error.
 #[test]
 fn excluded_site_has_an_empty_bundle() {
-    let cli = UserCli::new();
-    let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let _at_nord = found(&cli, &nord);
     let _at_sued = join(&cli, &sued, "DE-BY");
 
@@ -260,9 +255,9 @@ fn excluded_site_has_an_empty_bundle() {
         &file,
         "--yes",
     ];
-    cli.run(&exclude).expect(0);
-    let said = cli.run(&["--context", "one", "directive", "submit", &file, "--wait", "20s"]);
-    assert!(matches!(said.code, Some(0 | 4)), "{}", said.all());
+    cli.call(&exclude).expect(0);
+    let said = cli.call(&["--context", "one", "directive", "submit", &file, "--wait", "20s"]);
+    assert!(matches!(said.code, 0 | 4), "{}", said.all());
 
     let after = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(after["keys"].as_array().map(Vec::len), Some(0), "{after}");
@@ -274,7 +269,7 @@ fn excluded_site_has_an_empty_bundle() {
 
 /// Returns an expired revocation list that a site's CA signed, with the CA's id and certificate.
 fn expired_list(cli: &UserCli, site: &Site) -> (verbund_model::KeyId, Vec<u8>, Vec<u8>) {
-    let passphrase = verbund_keys::Passphrase::new("correct horse").unwrap();
+    let passphrase = verbund_keys::Passphrase::new(verbund_kit::cli::PASSPHRASE).unwrap();
     let keys =
         verbund_keys::SiteKeys::open(&cli.path(&format!("{}/data/keys", site.name)), &passphrase)
             .unwrap();
@@ -303,8 +298,8 @@ fn store_list(
 /// Attack 14: an attacker withholds the list of a site until it has expired.
 #[test]
 fn expired_revocation_list_blocks_access_until_renewed() {
-    let cli = UserCli::new();
-    let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let at_nord = found(&cli, &nord);
     let at_sued = join(&cli, &sued, "DE-BY");
     let of_sued = expired_list(&cli, &sued);
@@ -314,17 +309,17 @@ fn expired_revocation_list_blocks_access_until_renewed() {
 
     // nord has only an expired list of sued. It trusts no certificate of sued, and reports that.
     store_list(&cli, &nord, &sued, &of_sued);
-    let at_nord = nord.serve(&cli);
+    let at_nord = nord.serve(&cli).unwrap();
     let status = ["--lang", "en", "--context", "one", "status"];
     cli.until(&status, |said| {
         said.out.contains("revocation list") && said.out.contains("sued.dvc")
     });
     // sued starts again. nord accepts only its new list, and after that everything else, too.
-    let at_sued = sued.serve(&cli);
+    let at_sued = sued.serve(&cli).unwrap();
     nord.list(&path, |list| list.number() > 1);
-    cli.until(&status, |said| said.code.is_some() && !said.out.contains("revocation list"));
+    cli.until(&status, |said| said.code >= 0 && !said.out.contains("revocation list"));
     cli.until(&["--context", "sued", "get", "sites"], |said| {
-        said.code == Some(0) && !said.talk.contains("nord")
+        said.code == 0 && !said.err.contains("nord")
     });
     drop((at_nord, at_sued));
 
@@ -336,12 +331,12 @@ fn expired_revocation_list_blocks_access_until_renewed() {
     let revoked = cli.path("nord/data/keys/revoked.json");
     std::fs::write(&revoked, "damaged").unwrap();
     let _ = std::fs::remove_dir_all(cli.path(".cache/verbund"));
-    let _at_nord = nord.serve(&cli);
+    let _at_nord = nord.serve(&cli).unwrap();
     let read = ["--lang", "en", "--context", "anna", "get", "sites", "--stale", "--deadline", "5s"];
-    let said = cli.until(&read, |said| said.talk.contains("revocation list"));
-    assert!(said.code != Some(0) && said.talk.contains("expired"), "{}", said.all());
+    let said = cli.until(&read, |said| said.err.contains("revocation list"));
+    assert!(said.code != 0 && said.err.contains("expired"), "{}", said.all());
     std::fs::remove_file(&revoked).unwrap();
-    cli.until(&read, |said| said.code == Some(0));
+    cli.until(&read, |said| said.code == 0);
 }
 
 fn serial_bytes(hex: &str) -> Vec<u8> {

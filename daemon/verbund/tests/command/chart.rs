@@ -1,15 +1,12 @@
 //! Renders charts next to a workload's document with the real helm, and rejects harmful ones.
 
 use std::net::TcpListener;
-use std::process::{Command, Output};
-use std::time::{Duration, Instant};
+use std::process::Command;
 
 use data_encoding::HEXLOWER;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
-use verbund_kit::helm;
-
-use crate::cli::{Said, UserCli};
+use verbund_kit::{Process, Said, UserCli, helm, until_true};
 
 /// A small chart with values, a helper, notes, a test and a CustomResourceDefinition.
 const FILES: [(&str, &str); 7] = [
@@ -50,7 +47,7 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
-        let scene = Self { cli: UserCli::new() };
+        let scene = Self { cli: UserCli::temporary().unwrap() };
         for (name, text) in FILES {
             scene.file(name, text);
         }
@@ -81,7 +78,7 @@ impl Scene {
     }
 
     fn command(&self, lang: &str) -> Command {
-        self.cli.command(&[
+        self.cli.bare_command(&[
             "--lang",
             lang,
             "workload",
@@ -116,9 +113,9 @@ impl Scene {
         command.env("VERBUND_HELM", helm().unwrap()).env("VERBUND_HELM_SECONDS", seconds);
         let said = Said::from(command.output().unwrap()).expect(1);
         for part in parts.iter().chain(&["spec.chart"]) {
-            assert!(said.talk.contains(part), "\"{part}\" is missing: {}", said.all());
+            assert!(said.err.contains(part), "\"{part}\" is missing: {}", said.all());
         }
-        assert!(said.talk.len() < 10_000, "{} bytes", said.talk.len());
+        assert!(said.err.len() < 10_000, "{} bytes", said.err.len());
     }
 }
 
@@ -202,11 +199,11 @@ fn missing_helm_is_explained() {
     for (lang, words) in [("de", "helm wurde nicht gefunden"), ("en", "helm was not found")] {
         let said =
             Said::from(scene.command(lang).env("PATH", "/nonexistent").output().unwrap()).expect(1);
-        assert!(said.talk.contains(words) && said.talk.contains("VERBUND_HELM"), "{}", said.all());
+        assert!(said.err.contains(words) && said.err.contains("VERBUND_HELM"), "{}", said.all());
     }
     let said: Said =
         scene.command("en").env("VERBUND_HELM", "/nonexistent/helm").output().unwrap().into();
-    assert!(said.expect(1).talk.contains("/nonexistent/helm"));
+    assert!(said.expect(1).err.contains("/nonexistent/helm"));
     // A helm in the `PATH` is found without the variable.
     let path = helm().unwrap().parent().unwrap().to_owned();
     Said::from(scene.command("en").env("PATH", path).output().unwrap()).expect(0);
@@ -282,7 +279,7 @@ fn charts_with_helm_hooks_are_rejected() {
     let said =
         Said::from(scene.command("en").env("VERBUND_HELM", helm().unwrap()).output().unwrap())
             .expect(1);
-    assert!(said.talk.contains("Job migrate is a hook (pre-upgrade)"), "{}", said.all());
+    assert!(said.err.contains("Job migrate is a hook (pre-upgrade)"), "{}", said.all());
 }
 
 /// A chart's schema may refer to URLs, which helm would fetch.
@@ -305,16 +302,6 @@ fn rendering_a_chart_uses_no_network() {
     // Without Verbund, helm does fetch the URL. Otherwise this test would prove nothing.
     let mut control = Command::new(helm().unwrap());
     control.args(["template", "kfz", &scene.cli.text("chart")]).env("HOME", scene.cli.text(""));
-    let child =
-        control.stdout(std::process::Stdio::null()).stderr(std::process::Stdio::null()).spawn();
-    let (mut child, begun) = (child.unwrap(), Instant::now());
-    let mut seen = false;
-    while !seen && begun.elapsed() < Duration::from_secs(30) {
-        seen = asked(&listener);
-        std::thread::sleep(Duration::from_millis(20));
-    }
-
-    let _ = child.kill();
-    let _: std::io::Result<Output> = child.wait_with_output();
-    assert!(seen, "VOID: helm itself did not fetch the URL");
+    let _helm = Process::spawn("helm", &mut control, &scene.cli.path("helm.log")).unwrap();
+    until_true("VOID: helm itself did not fetch the URL", || asked(&listener));
 }

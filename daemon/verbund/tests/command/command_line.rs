@@ -1,13 +1,12 @@
 //! Help and errors for new users, in both languages. These commands need no daemon.
 
 use verbund_identity::InvitationToken;
+use verbund_kit::{Said, UserCli};
 use verbund_model::{FederationId, Hash};
-
-use crate::cli::UserCli;
 
 #[test]
 fn help_lists_values_in_one_language() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let help = |arguments: &[&str]| {
         let all: Vec<&str> = arguments.iter().copied().chain(["--help"]).collect();
         cli.bare(&all).expect(0).out
@@ -39,7 +38,7 @@ fn help_lists_values_in_one_language() {
 
 #[test]
 fn wrong_values_are_explained_in_german() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     for (arguments, words) in [
         (&["role", "bind", "anna", "admin", "--org", "o"][..], "unbekannter Wert admin"),
         (&["get", "site-s"], "unbekannte Art site-s"),
@@ -51,40 +50,37 @@ fn wrong_values_are_explained_in_german() {
         (&["site", "show", "nord", "sued"], "sued"),
     ] {
         let said = cli.bare(&[&["--lang", "de"], arguments].concat()).expect(2);
-        assert!(said.talk.contains(words), "{arguments:?}: {}", said.talk);
-        assert!(!said.talk.contains("expected") && !said.talk.contains("wanted"), "{}", said.talk);
+        assert!(said.err.contains(words), "{arguments:?}: {}", said.err);
+        assert!(!said.err.contains("expected") && !said.err.contains("wanted"), "{}", said.err);
     }
 }
 
 #[test]
 fn missing_files_and_wrong_passphrases_are_explained() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let key = cli.text("anna.key");
-    cli.key("user", "anna.key");
+    cli.new_key("user", "anna.key").unwrap();
 
-    let said = cli.run(&["--lang", "de", "keys", "show", "/nonexistent/key"]).expect(1);
-    assert!(
-        said.talk.contains("nicht vorhanden") && !said.talk.contains("os error"),
-        "{}",
-        said.talk
-    );
-    let said = cli.run(&["--lang", "de", "keys", "new", "--kind", "user", "--out", &key]).expect(1);
-    assert!(said.talk.contains("gibt es schon"), "{}", said.talk);
+    let said = cli.call(&["--lang", "de", "keys", "show", "/nonexistent/key"]).expect(1);
+    assert!(said.err.contains("nicht vorhanden") && !said.err.contains("os error"), "{}", said.err);
+    let said =
+        cli.call(&["--lang", "de", "keys", "new", "--kind", "user", "--out", &key]).expect(1);
+    assert!(said.err.contains("gibt es schon"), "{}", said.err);
 
     // Open a site's keys with a wrong passphrase.
     let data = cli.text("data");
-    cli.run(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &data]).expect(0);
-    cli.secret("passphrase", "wrong\n");
+    cli.call(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &data]).expect(0);
+    cli.secret("passphrase", "wrong\n").unwrap();
     let invitation = invitation(&cli);
 
     for (lang, words) in [("de", "falsche Passphrase"), ("en", "wrong passphrase")] {
         let said = cli
-            .run(&["--lang", lang, "join", &invitation, "--data-dir", &data, "--land", "DE-SH"])
+            .call(&["--lang", lang, "join", &invitation, "--data-dir", &data, "--land", "DE-SH"])
             .expect(1);
         assert!(
-            said.talk.contains(words) && said.talk.contains("--passphrase-source"),
+            said.err.contains(words) && said.err.contains("--passphrase-source"),
             "{}",
-            said.talk
+            said.err
         );
     }
 }
@@ -93,27 +89,27 @@ fn missing_files_and_wrong_passphrases_are_explained() {
 /// program starts.
 #[test]
 fn keys_new_replaces_an_empty_public_key_file() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let (key, public) = (cli.text("anna.key"), cli.path("anna.key.pub"));
-    let mut command = cli.with_passphrase(&["keys", "new", "--out", &key]);
+    let mut command = cli.command(&["keys", "new", "--out", &key]);
     command.stdout(std::fs::File::create(&public).unwrap());
-    crate::cli::Said::from(command.output().unwrap()).expect(0);
+    Said::from(command.output().unwrap()).expect(0);
     assert_eq!(
         std::fs::read_to_string(public).unwrap(),
-        cli.run(&["keys", "show", &key]).expect(0).out
+        cli.call(&["keys", "show", &key]).expect(0).out
     );
 }
 
 /// The directory may be the wrong one, or its disk not mounted. So nothing is created there.
 #[test]
 fn empty_data_directory_is_rejected() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     std::fs::create_dir(cli.path("empty")).unwrap();
     for command in [&["keys", "issued"][..], &["keys", "revoke", "4a4a", "--yes"], &["serve"]] {
         let said = cli
-            .run(&[&["--lang", "en"], command, &["--data-dir", &cli.text("empty")]].concat())
+            .call(&[&["--lang", "en"], command, &["--data-dir", &cli.text("empty")]].concat())
             .expect(1);
-        assert!(said.talk.contains("its disk is mounted"), "{command:?}: {}", said.all());
+        assert!(said.err.contains("its disk is mounted"), "{command:?}: {}", said.all());
     }
     assert_eq!(std::fs::read_dir(cli.path("empty")).unwrap().count(), 0);
 }
@@ -131,42 +127,42 @@ fn invitation(cli: &UserCli) -> String {
         pin: Hash([8; 32]),
         secret: "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE".to_owned(),
     };
-    cli.secret("invitation", &token.to_text());
+    cli.secret("invitation", &token.to_text()).unwrap();
     cli.text("invitation")
 }
 
 #[test]
 fn join_needs_the_keys_of_the_invited_site() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let (invitation, empty, other) = (invitation(&cli), cli.text("empty"), cli.text("other"));
-    let join = |data: &str| cli.run(&["join", &invitation, "--data-dir", data, "--land", "DE-SH"]);
+    let join = |data: &str| cli.call(&["join", &invitation, "--data-dir", data, "--land", "DE-SH"]);
     let said = join(&empty).expect(1);
-    assert!(said.talk.contains("verbund keys init --site nord --federation dvc"), "{}", said.talk);
+    assert!(said.err.contains("verbund keys init --site nord --federation dvc"), "{}", said.err);
     assert!(!cli.path("empty").exists(), "the data directory must not be created");
-    cli.run(&["init", "--site", "sued", "--federation", "dvc", "--data-dir", &other]).expect(0);
+    cli.call(&["init", "--site", "sued", "--federation", "dvc", "--data-dir", &other]).expect(0);
     let said = join(&other).expect(1);
-    assert!(said.talk.contains("sued.dvc") && said.talk.contains("nord.dvc"), "{}", said.talk);
+    assert!(said.err.contains("sued.dvc") && said.err.contains("nord.dvc"), "{}", said.err);
     assert!(!cli.path("other/join.json").exists(), "no request may be signed");
     // With the right keys, the request is signed. Only the contact does not answer.
     let right = cli.text("right");
-    cli.run(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &right]).expect(0);
+    cli.call(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &right]).expect(0);
     join(&right).expect(1);
     assert!(cli.path("right/join.json").exists());
 }
 
 #[test]
 fn passphrase_source_follows_the_documented_order() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let file = cli.text("verbund.yaml");
-    cli.secret("verbund.yaml", "passphraseSource: file:/of/the/file\n");
+    cli.secret("verbund.yaml", "passphraseSource: file:/of/the/file\n").unwrap();
 
     let config = |arguments: &[&str], variable: Option<&str>| {
-        let mut command =
-            cli.command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
+        let mut command = cli
+            .bare_command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
         variable.map(|value| command.env("VERBUND_PASSPHRASE_SOURCE", value));
-        crate::cli::Said::from(command.output().unwrap())
+        Said::from(command.output().unwrap())
     };
-    let shown = |said: &crate::cli::Said| {
+    let shown = |said: &Said| {
         let all: serde_json::Value =
             serde_json::from_str(&said.out).unwrap_or_else(|_| panic!("{}", said.all()));
         let setting = &all["passphraseSource"];
@@ -204,15 +200,15 @@ fn passphrase_source_follows_the_documented_order() {
     // `config check` tries to read the passphrase file.
     let said = config(&["check"], None).expect(3);
     assert!(
-        said.talk.contains("/of/the/file") && said.talk.contains(&format!("{file}:1")),
+        said.err.contains("/of/the/file") && said.err.contains(&format!("{file}:1")),
         "{}",
-        said.talk
+        said.err
     );
     config(&["check", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))], None)
         .expect(0);
 
     // Without the setting in the file, the variable applies.
-    cli.secret("verbund.yaml", "site: nord\n");
+    cli.secret("verbund.yaml", "site: nord\n").unwrap();
     let said = config(&["show"], Some("env:X"));
     assert_eq!(
         shown(&said),
@@ -224,38 +220,39 @@ fn passphrase_source_follows_the_documented_order() {
 
 #[test]
 fn configured_passphrase_source_opens_the_sites_keys() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let (config, data) = (cli.text("verbund.yaml"), cli.text("data"));
-    cli.secret("site-secret", "the passphrase of the site\n");
+    cli.secret("site-secret", "the passphrase of the site\n").unwrap();
     let of_site = format!("file:{}", cli.text("site-secret"));
     cli.secret(
         "verbund.yaml",
         &format!("site: nord\ndataDir: {data}\npassphraseSource: {of_site}\n"),
-    );
+    )
+    .unwrap();
 
     // The environment contains the source of a user's passphrase, which is a different one.
-    cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     let invitation = invitation(&cli);
     let join = ["--lang", "en", "join", &invitation, "--config", &config, "--land", "DE-SH"];
 
     // The user's passphrase does not open the site's keys. As a flag, it overrides the
     // configuration.
     let of_cli = format!("file:{}", cli.text("passphrase"));
-    let said = cli.run(&[&join[..], &["--passphrase-source", &of_cli]].concat()).expect(1);
+    let said = cli.call(&[&join[..], &["--passphrase-source", &of_cli]].concat()).expect(1);
     assert!(
-        said.talk.contains("wrong passphrase") && !cli.path("data/join.json").exists(),
+        said.err.contains("wrong passphrase") && !cli.path("data/join.json").exists(),
         "{}",
-        said.talk
+        said.err
     );
 
     // The passphrase from the configuration opens them. Only the contact does not answer.
-    cli.run(&join).expect(1);
+    cli.call(&join).expect(1);
     assert!(cli.path("data/join.json").exists());
 }
 
 #[test]
 fn missing_configuration_is_reported() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     if std::path::Path::new("/etc/verbund/verbund.yaml").exists() {
         return;
     }
@@ -263,34 +260,35 @@ fn missing_configuration_is_reported() {
     for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")]
     {
         // Operators would put a matrix of mere defaults into a firewall request.
-        let said = cli.run(&["--lang", lang, "network", "matrix"]).expect(2);
+        let said = cli.call(&["--lang", lang, "network", "matrix"]).expect(2);
         assert!(
-            said.talk.contains(words) && said.talk.contains("--config") && said.out.is_empty(),
+            said.err.contains(words) && said.err.contains("--config") && said.out.is_empty(),
             "{}",
             said.all()
         );
-        let said = cli.run(&["--lang", lang, "config", "check"]).expect(4);
-        assert!(said.talk.contains(words), "{}", said.all());
+        let said = cli.call(&["--lang", lang, "config", "check"]).expect(4);
+        assert!(said.err.contains(words), "{}", said.all());
     }
 
     // A file or a flag is enough.
-    cli.secret("verbund.yaml", "site: nord\n");
+    cli.secret("verbund.yaml", "site: nord\n").unwrap();
     let file = cli.text("verbund.yaml");
-    assert!(cli.run(&["network", "matrix", "--config", &file]).expect(0).out.contains("7100"));
-    let said = cli.run(&["config", "check", "--site", "nord"]).expect(0);
-    assert!(!said.talk.contains("no configuration"), "{}", said.all());
+    assert!(cli.call(&["network", "matrix", "--config", &file]).expect(0).out.contains("7100"));
+    let said = cli.call(&["config", "check", "--site", "nord"]).expect(0);
+    assert!(!said.err.contains("no configuration"), "{}", said.all());
 }
 
 #[test]
 fn json_and_yaml_do_not_depend_on_the_language() {
-    let cli = UserCli::new();
-    cli.key("user", "anna");
+    let cli = UserCli::temporary().unwrap();
+    cli.new_key("user", "anna").unwrap();
     let (data, config, key) = (cli.text("data"), cli.text("verbund.yaml"), cli.text("anna"));
     cli.secret(
         "verbund.yaml",
         &format!("site: nord\ndataDir: {data}\nadvertise: ['nord.example:7100']\n"),
-    );
-    cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    )
+    .unwrap();
+    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
 
     let pin = "ab".repeat(32);
     let other = format!("sued={pin}");
@@ -298,7 +296,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
     let mut add =
         vec!["context", "add", "one", "--address", address, "--federation", &pin, "--pin", &pin];
     add.extend(["--other", of_sued, "--other-pin", &other]);
-    cli.run(&add).expect(0);
+    cli.call(&add).expect(0);
 
     let reference = format!("file:{key}");
     let keys = cli.text("data/keys");
@@ -331,7 +329,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
     let mut data = 0;
     for command in commands {
         for format in ["json", "yaml"] {
-            let said = |lang| cli.run(&[command, &["--lang", lang, "-o", format]].concat());
+            let said = |lang| cli.call(&[command, &["--lang", lang, "-o", format]].concat());
             let (german, english) = (said("de"), said("en"));
             assert_eq!(german.code, english.code, "{command:?}: {}", german.all());
             assert_eq!(german.out, english.out, "{command:?} -o {format}");
@@ -341,13 +339,13 @@ fn json_and_yaml_do_not_depend_on_the_language() {
     assert!(data >= 16, "most commands print data: {data}");
 
     // The text output differs, so the language was in effect.
-    let said = |lang| cli.run(&["--lang", lang, "keys", "list", &keys]).out;
+    let said = |lang| cli.call(&["--lang", lang, "keys", "list", &keys]).out;
     assert_ne!(said("de"), said("en"));
 }
 
 #[test]
 fn every_command_has_a_manual_page_in_both_languages() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     for (lang, heading) in [("de", "BESCHREIBUNG"), ("en", "DESCRIPTION")] {
         cli.bare(&["--lang", lang, "man", &cli.text(lang)]).expect(0);
         let page = |name: &str| std::fs::read_to_string(cli.path(lang).join(name)).unwrap();
@@ -370,18 +368,13 @@ fn every_command_has_a_manual_page_in_both_languages() {
     }
 
     let said = cli.bare(&["--lang", "de", "man", "/dev/null/man"]).expect(1);
-    assert!(
-        said.talk.contains("/dev/null/man") && !said.talk.contains("os error"),
-        "{}",
-        said.talk
-    );
+    assert!(said.err.contains("/dev/null/man") && !said.err.contains("os error"), "{}", said.err);
 }
 
 #[test]
 fn key_file_outside_of_tests_is_costly_to_guess() {
-    let cli = UserCli::new();
-    let mut command =
-        cli.with_passphrase(&["keys", "new", "--kind", "user", "--out", &cli.text("key")]);
+    let cli = UserCli::temporary().unwrap();
+    let mut command = cli.command(&["keys", "new", "--kind", "user", "--out", &cli.text("key")]);
     assert!(command.env_remove("VERBUND_TEST_WEAK_KEY_FILES").output().unwrap().status.success());
 
     let file: serde_json::Value =

@@ -2,17 +2,17 @@
 //! ago.
 
 use verbund_identity::{Genesis, sha256};
+use verbund_kit::{Process, Site, UserCli};
 
-use crate::cli::sites::{Site, found};
-use crate::cli::{Running, UserCli, page, port};
+use crate::sites::{found, page, prepare_founding, site_with_pki};
 
 #[test]
 fn log_format_is_upgraded_step_by_step() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     let _running = founded_as(&cli, &nord, |genesis| Genesis { format: 1, ..genesis });
     let one =
-        |arguments: &[&str]| cli.run(&[&["--lang", "en", "--context", "one"], arguments].concat());
+        |arguments: &[&str]| cli.call(&[&["--lang", "en", "--context", "one"], arguments].concat());
 
     let rename = [
         "--lang",
@@ -25,8 +25,8 @@ fn log_format_is_upgraded_step_by_step() {
         "--display-name",
         "Dataport",
     ];
-    let said = cli.run(&rename).expect(1);
-    assert!(said.talk.contains("verbund federation upgrade"), "{}", said.all());
+    let said = cli.call(&rename).expect(1);
+    assert!(said.err.contains("verbund federation upgrade"), "{}", said.all());
 
     for format in 2..=verbund_machine::FORMAT {
         let plan = format!("Every node supports log format {format}; {} is in use", format - 1);
@@ -34,21 +34,21 @@ fn log_format_is_upgraded_step_by_step() {
         one(&["upgrade", "apply", "--yes"]).expect(0);
     }
 
-    cli.run(&rename).expect(0);
+    cli.call(&rename).expect(0);
     let in_use = format!("Log format {} is in use", verbund_machine::FORMAT);
     assert!(one(&["upgrade", "plan"]).expect(0).out.contains(&in_use));
     assert!(
-        one(&["upgrade", "apply", "--yes"]).expect(1).talk.contains("no node supports a newer one")
+        one(&["upgrade", "apply", "--yes"]).expect(1).err.contains("no node supports a newer one")
     );
 }
 
 #[test]
 fn proving_a_key_extends_its_validity() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     let _running = found(&cli, &nord);
     let one = |arguments: &[&str]| {
-        cli.run(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat())
+        cli.call(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat())
     };
 
     let said = one(&["list"]).expect(0);
@@ -66,20 +66,20 @@ fn proving_a_key_extends_its_validity() {
         "appoint",
         "new",
         "--coordinator",
-        &cli.key("coordinator", "c2"),
+        &cli.new_key("coordinator", "c2").unwrap(),
         "--threshold",
         "1",
     ])
     .expect(3);
-    assert!(said.talk.contains("verbund coordinator set"), "{}", said.all());
+    assert!(said.err.contains("verbund coordinator set"), "{}", said.all());
 }
 
 #[test]
 fn new_federation_uses_the_newest_log_format() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     let _running = found(&cli, &nord);
-    let said = cli.run(&["--lang", "en", "--context", "one", "upgrade", "plan"]).expect(0);
+    let said = cli.call(&["--lang", "en", "--context", "one", "upgrade", "plan"]).expect(0);
     assert!(
         said.out.contains(&format!("Log format {} is in use", verbund_machine::FORMAT)),
         "{}",
@@ -89,7 +89,7 @@ fn new_federation_uses_the_newest_log_format() {
 
 /// Founds a federation with a date thirteen months ago. Its only coordinator has not been active
 /// since.
-fn founded_long_ago(cli: &UserCli, site: &Site) -> Running {
+fn founded_long_ago(cli: &UserCli, site: &Site) -> Process {
     founded_as(cli, site, |genesis| Genesis {
         time: genesis.time - 400 * 24 * 3_600_000,
         ..genesis
@@ -98,44 +98,8 @@ fn founded_long_ago(cli: &UserCli, site: &Site) -> Running {
 
 /// Founds a federation and changes its genesis document. Also replaces the federation's id, which
 /// is the document's hash.
-fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesis) -> Running {
-    let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
-    let api = format!("api=127.0.0.1:{}", site.admin);
-    let (data, config) = (cli.text("nord/data"), cli.text("nord.yaml"));
-
-    let mut found = vec![
-        "--context",
-        "one",
-        "found",
-        "--timings",
-        "quick",
-        "--name",
-        "dvc",
-        "--threshold",
-        "1",
-        "--land",
-        "DE-SH",
-    ];
-    found.extend([
-        "--organisation",
-        "dataport",
-        "--role",
-        "koordinierungsstelle",
-        "--role",
-        "plattformbetreiber",
-    ]);
-    found.extend([
-        "--administrator",
-        "anna",
-        "--administrator-key",
-        &anna,
-        "--coordinator",
-        &coordinator,
-    ]);
-    let peers = format!("127.0.0.1:{}", site.peers);
-    found.extend(["--config", &config, "--address", &peers, "--address", &api]);
-    let own = format!("file:{}", cli.text("c1"));
-    cli.run(&[&found[..], &["--key", &own]].concat()).expect(0);
+fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesis) -> Process {
+    prepare_founding(cli, site);
 
     let path = cli.path("nord/data/genesis.json");
     let (genesis, id) = Genesis::from_bytes(&std::fs::read(&path).unwrap()).unwrap();
@@ -151,28 +115,22 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
         .unwrap();
     }
 
-    let running = site.serve(cli);
-    let (address, key) =
-        (format!("127.0.0.1:{}", site.admin), format!("file:{}", cli.text("anna")));
-    cli.run(&["context", "add", "anna", "--address", &address, "--data-dir", &data, "--key", &key])
-        .expect(0);
+    let running = site.serve(cli).unwrap();
+    site.add_context(cli, "anna", "anna").unwrap();
     let bind =
         ["--context", "anna", "role", "bind", "anna", "plattformbetreiber", "--org", "dataport"];
-    cli.until(&bind, |said| said.code == Some(0));
+    cli.until(&bind, |said| said.code == 0);
     running
 }
 
 #[test]
 fn sites_appoint_coordinators_after_all_keys_lapsed() {
-    let cli = UserCli::new();
-    let (nord, numbers) = (Site::new(&cli, "nord"), port());
-    let config = std::fs::read_to_string(cli.path("nord.yaml")).unwrap();
-    let config =
-        config.replace("listen:\n", &format!("listen:\n  metrics: ['127.0.0.1:{numbers}']\n"));
-    std::fs::write(cli.path("nord.yaml"), config).unwrap();
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
+    let numbers = nord.metrics_port;
     let _running = founded_long_ago(&cli, &nord);
     let by = |context: &str, arguments: &[&str]| {
-        cli.run(&[&["--lang", "en", "--context", context], arguments].concat())
+        cli.call(&[&["--lang", "en", "--context", context], arguments].concat())
     };
     let said = by("one", &["coordinator", "list"]).expect(0);
     assert!(
@@ -182,7 +140,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
         said.all()
     );
     let said = by("one", &["coordinator", "prove"]).expect(1);
-    assert!(said.talk.contains("lapsed"), "{}", said.all());
+    assert!(said.err.contains("lapsed"), "{}", said.all());
     let said = by("anna", &["status"]).expect(3);
     assert!(
         said.out.contains("coordinators-too-few") && said.out.contains("coordinator appoint"),
@@ -206,7 +164,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     std::fs::copy(cli.path("nord/data/keys/site.json"), medium.join("site.json")).unwrap();
     std::fs::rename(cli.path("nord/data/keys/root.key"), medium.join("root.key")).unwrap();
     let appoint = |key: &str, file: &str| {
-        let (key, file) = (cli.key("coordinator", key), cli.text(file));
+        let (key, file) = (cli.new_key("coordinator", key).unwrap(), cli.text(file));
         let new = [
             "coordinator",
             "appoint",
@@ -221,7 +179,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
         by("anna", &new).expect(8);
         by("anna", &["coordinator", "appoint", "submit", &file]).expect(2);
         let medium = cli.text("medium");
-        let said = cli.run(&[
+        let said = cli.call(&[
             "--lang",
             "en",
             "coordinator",
@@ -233,7 +191,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
             "--yes",
         ]);
         assert!(
-            said.expect(0).talk.contains(&key),
+            said.expect(0).err.contains(&key),
             "the command must show each key before it signs"
         );
         let said = by("anna", &["coordinator", "appoint", "submit", &file, "-o", "json"]).expect(0);

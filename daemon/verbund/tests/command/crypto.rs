@@ -5,56 +5,14 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::sync::Arc;
 
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::aws_lc_rs::kx_group::{SECP256R1, SECP256R1MLKEM768, SECP384R1};
 use rustls::crypto::{CryptoProvider, SupportedKxGroup, aws_lc_rs};
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{
-    ClientConfig, ClientConnection, DigitallySignedStruct, NamedGroup, SignatureScheme, Stream,
-};
+use rustls::{ClientConfig, ClientConnection, NamedGroup, Stream};
+use verbund_kit::tls::Credulous;
+use verbund_kit::{Said, UserCli};
 
-use crate::cli::load::Load;
-use crate::cli::sites::{Site, found, join};
-use crate::cli::{Said, UserCli, json};
-
-/// Accepts any certificate, because the test only looks at the key exchange.
-#[derive(Debug)]
-struct AnyCertificate;
-
-impl ServerCertVerifier for AnyCertificate {
-    fn verify_server_cert(
-        &self,
-        _: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: &ServerName<'_>,
-        _: &[u8],
-        _: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        Ok(HandshakeSignatureValid::assertion())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        _: &[u8],
-        _: &CertificateDer<'_>,
-        _: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        Ok(HandshakeSignatureValid::assertion())
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        vec![SignatureScheme::ECDSA_NISTP256_SHA256, SignatureScheme::ECDSA_NISTP384_SHA384]
-    }
-}
+use crate::sites::{found, join, site_with_pki};
+use crate::writers::Writers;
 
 /// Returns the key exchange group that a listener chooses from `groups`. Fails if it rejects all of
 /// them. In TLS 1.3, the client's handshake ends before the server can reject it, so this also
@@ -69,7 +27,7 @@ fn agreed(
         .with_protocol_versions(&[&rustls::version::TLS13])
         .unwrap()
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(AnyCertificate))
+        .with_custom_certificate_verifier(Arc::new(Credulous))
         .with_no_client_auth();
     config.alpn_protocols = vec![alpn.as_bytes().to_vec()];
     let mut session =
@@ -87,12 +45,12 @@ fn agreed(
 const HYBRID: [&str; 2] = ["--groups", "SECP256R1MLKEM768"];
 
 fn crypto(cli: &UserCli, arguments: &[&str]) -> Said {
-    cli.run(&[&["--lang", "en", "--context", "one", "crypto"], arguments].concat())
+    cli.call(&[&["--lang", "en", "--context", "one", "crypto"], arguments].concat())
 }
 
 /// Returns the sites whose nodes do not support the plan, each with the obstacles.
 fn stragglers(said: &Said) -> Vec<(String, serde_json::Value)> {
-    let plan = json(said);
+    let plan = said.json();
     let all = plan["stragglers"].as_array().unwrap().clone();
     all.into_iter()
         .map(|one| (one["site"].as_str().unwrap().to_owned(), one["obstacles"].clone()))
@@ -102,11 +60,11 @@ fn stragglers(said: &Said) -> Vec<(String, serde_json::Value)> {
 #[test]
 #[ignore = "long: make e2e WHAT=long"]
 fn writes_continue_while_the_crypto_profile_changes() {
-    let cli = Arc::new(UserCli::new());
-    let sites = ["nord", "sued", "west"].map(|name| Site::new(&cli, name));
+    let cli = UserCli::temporary().unwrap();
+    let sites = ["nord", "sued", "west"].map(|name| site_with_pki(&cli, name));
     let [nord, sued, west] = &sites;
     // The configuration of west does not allow the hybrid key exchange.
-    let path = cli.path("west.yaml");
+    let path = cli.path("west/verbund.yaml");
     let whole = std::fs::read_to_string(&path).unwrap();
     std::fs::write(&path, format!("{whole}tls: {{groups: [secp384r1, secp256r1]}}\n")).unwrap();
     let _at_nord = found(&cli, nord);
@@ -118,7 +76,7 @@ fn writes_continue_while_the_crypto_profile_changes() {
     let plan = [&["plan"], &HYBRID[..], &["-o", "json"]].concat();
     let can = serde_json::json!([{ "groups": { "can": ["secp256r1", "secp384r1"] } }]);
     cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| {
-        said.code == Some(3) && stragglers(said) == [("west".to_owned(), can.clone())]
+        said.code == 3 && stragglers(said) == [("west".to_owned(), can.clone())]
     });
     let said = crypto(&cli, &[&["plan"], &HYBRID[..]].concat()).expect(3);
     assert!(
@@ -128,8 +86,8 @@ fn writes_continue_while_the_crypto_profile_changes() {
     );
     let apply = [&["apply"], &HYBRID[..], &["--yes"]].concat();
     let said = crypto(&cli, &apply).expect(3);
-    assert!(said.talk.contains("--leave-behind"), "{}", said.all());
-    let shown = json(&crypto(&cli, &["show", "-o", "json"]).expect(0));
+    assert!(said.err.contains("--leave-behind"), "{}", said.all());
+    let shown = crypto(&cli, &["show", "-o", "json"]).expect(0).json();
     assert_eq!(
         (&shown["profile"]["version"], shown["nodes"].as_array().unwrap().len()),
         (&1.into(), 3)
@@ -138,32 +96,34 @@ fn writes_continue_while_the_crypto_profile_changes() {
     // After a restart without this limit, west supports the profile, too.
     drop(at_west);
     std::fs::write(&path, whole).unwrap();
-    let _at_west = west.serve(&cli);
-    cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| said.code == Some(5));
+    let _at_west = west.serve(&cli).unwrap();
+    cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| said.code == 5);
 
     // Before the change, clients without the hybrid key exchange are accepted.
     let old: [&'static dyn SupportedKxGroup; 2] = [SECP384R1, SECP256R1];
     let new: [&'static dyn SupportedKxGroup; 3] = [SECP256R1, SECP384R1, SECP256R1MLKEM768];
     for site in &sites {
-        assert_eq!(agreed(site.admin, "http/1.1", &old[1..]).unwrap(), NamedGroup::secp256r1);
-        assert_eq!(agreed(site.bundle, "http/1.1", &old[1..]).unwrap(), NamedGroup::secp256r1);
+        assert_eq!(agreed(site.admin_port, "http/1.1", &old[1..]).unwrap(), NamedGroup::secp256r1);
+        assert_eq!(agreed(site.bundle_port, "http/1.1", &old[1..]).unwrap(), NamedGroup::secp256r1);
         // Other nodes need a certificate, which the listener requests after the key exchange.
-        let refused = agreed(site.peers, "verbund-peer/1", &old[1..]).unwrap_err().to_string();
+        let refused = agreed(site.peer_port, "verbund-peer/1", &old[1..]).unwrap_err().to_string();
         assert!(!refused.to_lowercase().contains("handshake"), "{refused}");
     }
-    let load = Load::start(&cli, &[("anna", "nord"), ("sued", "sued"), ("west", "west")]);
+    let load = Writers::start(&cli, &[("anna", "nord"), ("sued", "sued"), ("west", "west")]);
     load.wait_for_writes();
     crypto(&cli, &apply).expect(0);
     load.wait_for_writes();
     cli.until(&["--context", "west", "crypto", "show", "-o", "json"], |said| {
-        said.code == Some(0) && json(said)["profile"]["version"] == 2
+        said.code == 0 && said.json()["profile"]["version"] == 2
     });
     // After the change, every listener uses only the hybrid key exchange, whatever the client
     // prefers.
     for site in &sites {
-        for (port, alpn) in
-            [(site.admin, "http/1.1"), (site.peers, "verbund-peer/1"), (site.bundle, "http/1.1")]
-        {
+        for (port, alpn) in [
+            (site.admin_port, "http/1.1"),
+            (site.peer_port, "verbund-peer/1"),
+            (site.bundle_port, "http/1.1"),
+        ] {
             let refused = agreed(port, alpn, &old).unwrap_err().to_string();
             assert!(
                 refused.to_lowercase().contains("handshake"),
@@ -171,7 +131,10 @@ fn writes_continue_while_the_crypto_profile_changes() {
                 site.name
             );
         }
-        assert_eq!(agreed(site.admin, "http/1.1", &new).unwrap(), NamedGroup::secp256r1MLKEM768);
+        assert_eq!(
+            agreed(site.admin_port, "http/1.1", &new).unwrap(),
+            NamedGroup::secp256r1MLKEM768
+        );
     }
     load.wait_for_writes();
 
@@ -184,26 +147,24 @@ fn writes_continue_while_the_crypto_profile_changes() {
 
     // A restarted site connects to the others with the new profile.
     drop(_at_sued);
-    let _again = sued.serve(&cli);
+    let _again = sued.serve(&cli).unwrap();
     // Another site may answer the command, so the log of sued is checked, too.
     let follows = || {
-        std::fs::read_to_string(cli.path("sued.log"))
+        std::fs::read_to_string(cli.path("sued/log"))
             .unwrap()
             .matches("use the new crypto profile")
             .count()
     };
-    cli.until(&["--context", "sued", "get", "sites"], |said| {
-        said.code == Some(0) && follows() >= 2
-    });
+    cli.until(&["--context", "sued", "get", "sites"], |said| said.code == 0 && follows() >= 2);
 
     // Each entry of an export is verified with the profile that was in force at its index.
     let export = cli.text("audit.export");
     let reached = |_: &Said| {
         // An export ends at the last entry that a majority of sites has signed. At first, that may
         // be before the change.
-        let said = cli.run(&["audit", "verify", &export, "-o", "json"]);
+        let said = cli.call(&["audit", "verify", &export, "-o", "json"]);
         std::fs::remove_file(&export).unwrap_or_default();
-        said.code.is_some_and(|code| [0, 4].contains(&code)) && json(&said)["cryptoProfile"] == 2
+        [0, 4].contains(&said.code) && said.json()["cryptoProfile"] == 2
     };
     cli.until(&["--context", "anna", "audit", "export", "--out", &export], reached);
 }

@@ -4,7 +4,9 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::cli::{Running, Said, UserCli, port, until};
+use verbund_kit::{Process, Said, UserCli, until_true};
+
+use crate::sites::port;
 
 const PIN: &str = "27182818";
 
@@ -15,8 +17,8 @@ struct Vault {
 
 impl Vault {
     fn new() -> Self {
-        let vault = Self { cli: UserCli::new() };
-        vault.cli.secret("pin", PIN);
+        let vault = Self { cli: UserCli::temporary().unwrap() };
+        vault.cli.secret("pin", PIN).unwrap();
         vault.store("first");
         let made =
             ["--init-token", "--free", "--label", "dvc", "--so-pin", "31415926", "--pin", PIN];
@@ -58,7 +60,7 @@ impl Vault {
     }
 
     fn command(&self, arguments: &[&str], store: &str) -> Command {
-        let mut command = self.cli.command(arguments);
+        let mut command = self.cli.bare_command(arguments);
         command.env("SOFTHSM2_CONF", self.configuration(store));
         command
     }
@@ -69,19 +71,7 @@ impl Vault {
     }
 
     fn until(&self, arguments: &[&str], wanted: impl Fn(&Said) -> bool) -> Said {
-        let begun = std::time::Instant::now();
-        loop {
-            let said = self.run(arguments);
-            if wanted(&said) {
-                return said;
-            }
-            assert!(
-                begun.elapsed().as_secs() < 90,
-                "{arguments:?} did not print the expected output: {}",
-                said.all()
-            );
-            std::thread::sleep(std::time::Duration::from_millis(200));
-        }
+        Said::until(&mut self.command(arguments, "first"), wanted).unwrap()
     }
 
     fn token_directory(&self) -> PathBuf {
@@ -98,7 +88,7 @@ impl Vault {
     /// Founds a federation with these public keys and starts its daemon. All private keys are in
     /// the token, so that no passphrase is needed. Returns the daemon, the address of its API, and
     /// its data directory.
-    fn found(&self, alice: &str, anna: &str) -> (Running, String, String) {
+    fn found(&self, alice: &str, anna: &str) -> (Process, String, String) {
         let (cli, uri) = (&self.cli, self.uri(None));
         let (peers, admin, data) = (port(), port(), cli.text("data"));
         let (at_peers, at_admin) = (format!("127.0.0.1:{peers}"), format!("127.0.0.1:{admin}"));
@@ -139,8 +129,8 @@ impl Vault {
         );
         std::fs::write(cli.path("verbund.yaml"), config).unwrap();
         let yaml = cli.text("verbund.yaml");
-        let serving =
-            Running::start(self.command(&["serve", "--config", &yaml], "first"), &cli.path("log"));
+        let mut serve = self.command(&["serve", "--config", &yaml], "first");
+        let serving = Process::spawn("nord", &mut serve, &cli.path("log")).unwrap();
 
         let key = self.uri(Some("alice"));
         self.run(&[
@@ -155,7 +145,7 @@ impl Vault {
             &key,
         ])
         .expect(0);
-        self.until(&["status"], |said| matches!(said.code, Some(0 | 4)));
+        self.until(&["status"], |said| matches!(said.code, 0 | 4));
         (serving, at_admin, data)
     }
 }
@@ -180,7 +170,7 @@ fn federation_works_with_all_keys_in_a_token() {
             &vault.uri(Some("anna")),
         ])
         .expect(1);
-    assert!(said.talk.contains("schon einen Schlüssel anna"), "{}", said.talk);
+    assert!(said.err.contains("schon einen Schlüssel anna"), "{}", said.err);
 
     let (serving, _, data) = vault.found(&alice, &anna);
     let said = vault.run(&["keys", "list", "--custody", &uri]).expect(0);
@@ -228,7 +218,7 @@ fn federation_works_with_all_keys_in_a_token() {
     vault.run(&["org", "exclude", "akdb", "--reason", reason, "--out", &file, "--yes"]).expect(0);
     vault.run(&["directive", "submit", &file, "--site", "nord"]).expect(0);
     let said = vault.run(&["get", "organisations", "akdb", "-o", "json"]).expect(0);
-    assert_eq!(crate::cli::json(&said)["status"]["standing"], "excluded");
+    assert_eq!(said.json()["status"]["standing"], "excluded");
 
     // Nothing can be signed without the token. Once it is back, signing works without a restart of
     // the daemon.
@@ -237,11 +227,11 @@ fn federation_works_with_all_keys_in_a_token() {
     let again = [&create("fitko")[..], &[&third, "--role", "plattformbetreiber"]].concat();
     for (lang, words) in [("de", "kein Token mit dem Namen"), ("en", "no token with the label")] {
         let said = vault.run(&[&["--lang", lang], &again[..]].concat()).expect(1);
-        assert!(said.talk.contains(words), "{}", said.talk);
+        assert!(said.err.contains(words), "{}", said.err);
     }
     std::fs::rename(&away, &here).unwrap();
-    vault.until(&again, |said| said.code == Some(0));
-    vault.until(&["status"], |said| matches!(said.code, Some(0 | 4)));
+    vault.until(&again, |said| said.code == 0);
+    vault.until(&["status"], |said| matches!(said.code, 0 | 4));
 
     // With a wrong PIN, the daemon exits with a code for which the service manager does not restart
     // it. Each restart would be another attempt, and many tokens lock themselves without a warning.
@@ -249,7 +239,7 @@ fn federation_works_with_all_keys_in_a_token() {
     std::fs::write(cli.path("pin"), "1234").unwrap();
     let said =
         vault.run(&["--lang", "en", "serve", "--config", &cli.text("verbund.yaml")]).expect(9);
-    assert!(said.talk.contains("rejected the PIN"), "{}", said.talk);
+    assert!(said.err.contains("rejected the PIN"), "{}", said.err);
     let unit = include_str!("../../../../deploy/systemd/verbund.service");
     assert!(unit.lines().any(|line| line == "RestartPreventExitStatus=9"), "{unit}");
 }
@@ -270,38 +260,48 @@ fn missing_token_blocks_only_new_certificates() {
             .map(str::to_owned)
     };
     for user in ["dora", "emil"] {
-        let key = cli.key("user", user);
+        let key = cli.new_key("user", user).unwrap();
         vault.run(&create(user, &key).each_ref().map(String::as_str)).expect(0);
         let file = format!("file:{}", cli.text(user));
-        cli.run(&["context", "add", user, "--address", &at, "--data-dir", &data, "--key", &file])
+        cli.call(&["context", "add", user, "--address", &at, "--data-dir", &data, "--key", &file])
             .expect(0);
     }
     vault
         .run(&["--context", "anna", "role", "bind", "dora", "administrator", "--org", "dataport"])
         .expect(0);
-    cli.run(&["--context", "dora", "get", "sites"]).expect(0);
+    cli.call(&["--context", "dora", "get", "sites"]).expect(0);
     let log = cli.path("watch.log");
-    let _watching = Running::start(
-        cli.with_passphrase(&["--context", "dora", "watch", "users", "--from", "1"]),
-        &log,
-    );
-    until("the watch did not start", || std::fs::read_to_string(&log).unwrap().contains("dora"));
+    let _watching =
+        cli.spawn(&["--context", "dora", "watch", "users", "--from", "1"], &log).unwrap();
+    until_true("the watch did not start", || {
+        std::fs::read_to_string(&log).unwrap().contains("dora")
+    });
 
     let (here, away) = (vault.token_directory(), cli.path("away"));
     std::fs::rename(&here, &away).unwrap();
     // With a valid certificate, users can still read and write, and an open watch continues.
-    let key = cli.key("user", "frieda");
-    cli.run(&["--context", "dora", "user", "create", "frieda", "--org", "dataport", "--key", &key])
-        .expect(0);
-    until("the watch did not continue", || {
+    let key = cli.new_key("user", "frieda").unwrap();
+    cli.call(&[
+        "--context",
+        "dora",
+        "user",
+        "create",
+        "frieda",
+        "--org",
+        "dataport",
+        "--key",
+        &key,
+    ])
+    .expect(0);
+    until_true("the watch did not continue", || {
         std::fs::read_to_string(&log).unwrap().contains("frieda")
     });
     // A user who needs a new certificate gets the reason why there is none.
-    let said = cli.run(&["--lang", "de", "--context", "emil", "get", "sites"]).expect(1);
-    assert!(said.talk.contains("kann zurzeit nicht signieren"), "{}", said.talk);
-    assert!(said.talk.contains("kein Token mit dem Namen dvc"), "{}", said.talk);
+    let said = cli.call(&["--lang", "de", "--context", "emil", "get", "sites"]).expect(1);
+    assert!(said.err.contains("kann zurzeit nicht signieren"), "{}", said.err);
+    assert!(said.err.contains("kein Token mit dem Namen dvc"), "{}", said.err);
     std::fs::rename(&away, &here).unwrap();
-    cli.until(&["--context", "emil", "get", "sites"], |said| said.code == Some(0));
+    cli.until(&["--context", "emil", "get", "sites"], |said| said.code == 0);
 }
 
 #[test]
@@ -383,7 +383,7 @@ fn backup_check_rejects_a_token_with_other_keys() {
 fn wrong_pin_creates_no_keys() {
     let vault = Vault::new();
     let (uri, data) = (vault.uri(None), vault.cli.text("data"));
-    vault.cli.secret("pin", "0000");
+    vault.cli.secret("pin", "0000").unwrap();
 
     for (lang, words) in [("de", "hat die PIN abgelehnt"), ("en", "rejected the PIN")] {
         let init = [
@@ -400,7 +400,7 @@ fn wrong_pin_creates_no_keys() {
             &uri,
         ];
         let said = vault.run(&init).expect(1);
-        assert!(said.talk.contains(words) && !said.talk.contains("0000"), "{}", said.talk);
+        assert!(said.err.contains(words) && !said.err.contains("0000"), "{}", said.err);
     }
     assert!(!vault.cli.path("data/keys/root.key").exists());
 
@@ -416,5 +416,5 @@ fn wrong_pin_creates_no_keys() {
             "pkcs11:token=a?pin-value=1",
         ])
         .expect(2);
-    assert!(said.talk.contains("pin-source"), "{}", said.talk);
+    assert!(said.err.contains("pin-source"), "{}", said.err);
 }

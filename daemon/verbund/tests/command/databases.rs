@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use crate::cli::json;
 use crate::two_clusters::{Page, Scene, TestCluster, workload};
 
 /// Returns a workload with the database `db`, and these objects.
@@ -15,7 +14,7 @@ fn with_database(objects: &[Value]) -> Value {
 }
 
 fn get(scene: &Scene, what: &str) -> Value {
-    json(&scene.run("anna", &format!("get {what} -o json")).expect(0))
+    scene.run("anna", &format!("get {what} -o json")).expect(0).json()
 }
 
 /// Returns a Secret with a CA that openssl has created.
@@ -43,7 +42,7 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     let mut wrong = with_database(&[]);
     wrong["manifests"][1]["spec"]["minSyncReplicas"] = 1.into();
     let said = scene.apply("anna", "Workload", "fach", &wrong).expect(1);
-    assert!(said.talk.contains("minSyncReplicas"), "{}", said.all());
+    assert!(said.err.contains("minSyncReplicas"), "{}", said.all());
     assert_eq!(
         get(&scene, "workloads")["items"],
         json!([]),
@@ -51,13 +50,13 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     );
 
     let file = scene.document("Workload", "fach", &with_database(&[]));
-    let plan = json(&scene.run("anna", &format!("plan -f {file} -o json")).expect(5));
+    let plan = scene.run("anna", &format!("plan -f {file} -o json")).expect(5).json();
     assert_eq!(plan[0]["volumesThatStay"], json!([]));
     let said = scene
         .run("anna", &format!("apply -f {file} --plan {}", plan[0]["plan"].as_str().unwrap()))
         .expect(0);
     let missing = "CloudNativePG operator, 1.28 or newer, which is missing on nord-1";
-    assert!(said.talk.contains(missing) && said.out.contains("created"), "{}", said.all());
+    assert!(said.err.contains(missing) && said.out.contains("created"), "{}", said.all());
     assert!(scene.run("anna", "why fach").out.contains(missing));
     let spec = &get(&scene, "workloads fach")["spec"];
     assert_eq!(
@@ -123,14 +122,14 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     nord.set_replicating(true);
     scene.check(0, "data", "ready", "every acknowledged row");
     assert_eq!(scene.warning(), None);
-    let rules = format!("node firewall-rules --config {}", scene.cli.text("nord.yaml"));
+    let rules = format!("node firewall-rules --config {}", scene.cli.text("nord/verbund.yaml"));
     scene.until(&rules, |said| {
         said.out.contains("nord (nord-1, 192.0.2.1)")
             && said.out.contains("sued (sued-1, 192.0.2.2)")
     });
     let said = scene.run("anna", "delete data fach --cluster sued-1 --yes").expect(1);
     assert!(
-        said.talk.contains("has a copy on"),
+        said.err.contains("has a copy on"),
         "a standby that follows keeps its database: {}",
         said.all()
     );
@@ -148,11 +147,7 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
         scene.until("status", |said| said.out.contains("verbund failover fach --accept data-loss"));
     assert!(said.out.contains("may lack the rows written since"), "{}", said.all());
     let said = scene.run("anna", "failover fach --yes").expect(1);
-    assert!(
-        said.talk.contains(since) && said.talk.contains("--accept data-loss"),
-        "{}",
-        said.all()
-    );
+    assert!(said.err.contains(since) && said.err.contains("--accept data-loss"), "{}", said.all());
     page.shows("/workloads/fach/move?how=failover", "Accept the loss of the rows");
     let answer = page.send("POST /workloads/fach/move", "how=failover");
     let shown_at = answer.lines().find_map(|line| line.strip_prefix("location: "));
@@ -164,7 +159,7 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     scene.check(3, "data", "dataLoss", "verbund delete data fach --cluster nord-1");
     scene.check(3, "copy", "gap", "kept");
     let said = scene.run("anna", "delete data fach --cluster nord-1 --yes").expect(0);
-    assert!(said.talk.contains("may contain acknowledged rows"), "{}", said.all());
+    assert!(said.err.contains("may contain acknowledged rows"), "{}", said.all());
     scene.check(3, "copy", "ready", "");
     sued.set_replicating(true);
     scene.check(0, "data", "ready", "");

@@ -2,8 +2,8 @@
 //! only on this cluster.
 
 use serde_json::{Value, json as data};
+use verbund_kit::{Said, UserCli};
 
-use crate::cli::{Running, Said, UserCli, json};
 use crate::volumes::{cluster, federation};
 
 fn document(cli: &UserCli, name: &str, mode: &Value, labels: &Value) -> String {
@@ -31,26 +31,26 @@ fn document(cli: &UserCli, name: &str, mode: &Value, labels: &Value) -> String {
 
 /// Returns the clusters where a workload is active.
 fn active(cli: &UserCli, workload: &str) -> Vec<String> {
-    let placed = json(&cli.run(&["-o", "json", "get", "placements", workload]).expect(0));
+    let placed = cli.call(&["-o", "json", "get", "placements", workload]).expect(0).json();
     let copies = placed["status"]["copies"].as_array().unwrap().clone();
     let active = copies.iter().filter(|copy| copy["role"] == "active");
     active.map(|copy| copy["cluster"].as_str().unwrap().to_owned()).collect()
 }
 
 fn standing(cli: &UserCli) -> Value {
-    json(&cli.run(&["-o", "json", "get", "clusters", "nord-1"]).expect(0))["status"]["standing"]
+    cli.call(&["-o", "json", "get", "clusters", "nord-1"]).expect(0).json()["status"]["standing"]
         .clone()
 }
 
 /// Gives a cluster the label that the workload `fixed` requires.
 fn label(cli: &UserCli, name: &str) {
-    cli.run(&["cluster", "add", name, "--agent-dir", &cli.text(name), "--label", "rack=a"])
+    cli.call(&["cluster", "add", name, "--agent-dir", &cli.text(name), "--label", "rack=a"])
         .expect(0);
 }
 
 #[test]
 fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let (nord, _daemon) = federation(&cli);
     let _first = cluster(&cli, &nord, "nord-1");
     label(&cli, "nord-1");
@@ -64,7 +64,7 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
         ("web", &parallel, data!({})),
         ("fixed", &parallel, data!({ "rack": "a" })),
     ] {
-        cli.run(&["apply", "-f", &document(&cli, name, mode, &labels)]).expect(0);
+        cli.call(&["apply", "-f", &document(&cli, name, mode, &labels)]).expect(0);
     }
     cli.until(&["-o", "json", "list", "placements"], |said| {
         said.out.matches("\"phase\": \"ready\"").count() == 3
@@ -79,7 +79,7 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
     continues_after_an_interruption(&cli);
     // The last workload moves once another cluster fits.
     label(&cli, "nord-2");
-    let said = cli.run(&["--lang", "en", "cluster", "drain", "nord-1", "--yes"]).expect(0);
+    let said = cli.call(&["--lang", "en", "cluster", "drain", "nord-1", "--yes"]).expect(0);
     assert!(said.out.contains("nord-1 is cordoned and empty"), "{}", said.all());
     assert_eq!(active(&cli, "fixed"), ["nord-2"]);
     uncordon_brings_workloads_back(&cli);
@@ -88,7 +88,7 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
 /// A dry run shows where copies go. Neither it nor a drain without confirmation changes anything.
 fn dry_run_changes_nothing(cli: &UserCli) {
     let planned =
-        json(&cli.run(&["-o", "json", "cluster", "drain", "nord-1", "--dry-run"]).expect(6));
+        cli.call(&["-o", "json", "cluster", "drain", "nord-1", "--dry-run"]).expect(6).json();
     let copies = planned["copies"].as_array().unwrap();
     let of = |name: &str| copies.iter().find(|copy| copy["workload"] == name).unwrap();
     assert_eq!(copies.len(), 3, "{planned}");
@@ -102,20 +102,20 @@ fn dry_run_changes_nothing(cli: &UserCli) {
         against["cluster"] == "nord-2" && against["reasons"][0]["label"]["key"] == "rack",
         "{planned}"
     );
-    cli.run(&["cluster", "drain", "nord-1"]).expect(2);
+    cli.call(&["cluster", "drain", "nord-1"]).expect(2);
     assert_eq!((standing(cli), active(cli, "kfz")), (data!("active"), vec!["nord-1".to_owned()]));
 }
 
 fn continues_after_an_interruption(cli: &UserCli) {
     let drain = ["--lang", "en", "cluster", "drain", "nord-1", "--yes"];
-    let interrupted = Running::start(cli.with_passphrase(&drain), &cli.path("drain.log"));
+    let interrupted = cli.spawn(&drain, &cli.path("drain.log")).unwrap();
     cli.until(&["-o", "json", "get", "clusters", "nord-1"], |said| {
         said.out.contains("\"cordoned\"")
     });
     drop(interrupted);
     let note = sites_left_narrowed(cli);
 
-    let said = cli.run(&drain).expect(6);
+    let said = cli.call(&drain).expect(6);
     assert!(
         said.out.contains("One copy has not moved") && said.out.contains("verbund why fixed"),
         "{}",
@@ -125,11 +125,11 @@ fn continues_after_an_interruption(cli: &UserCli) {
     for (workload, at) in [("kfz", "nord-2"), ("web", "nord-2"), ("fixed", "nord-1")] {
         assert_eq!(active(cli, workload), [at], "{workload}");
     }
-    let sites = &json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0))["spec"]["requirements"]
+    let sites = &cli.call(&["-o", "json", "get", "workloads", "fixed"]).expect(0).json()["spec"]["requirements"]
         ["sites"];
     assert!(*sites == data!([]) && !note.exists(), "the workload allows every site again: {sites}");
 
-    let again = json(&cli.run(&[&["-o", "json"][..], &drain[2..]].concat()).expect(6));
+    let again = cli.call(&[&["-o", "json"][..], &drain[2..]].concat()).expect(6).json();
     assert_eq!(
         (again["copies"].as_array().unwrap().len(), &again["copies"][0]["workload"]),
         (1, &data!("fixed"))
@@ -139,11 +139,11 @@ fn continues_after_an_interruption(cli: &UserCli) {
 /// Creates the state after a drain that was interrupted while it moved a standby: the workload
 /// allows fewer sites, and a note contains the former ones. Returns the path of the note.
 fn sites_left_narrowed(cli: &UserCli) -> std::path::PathBuf {
-    let mut fixed = json(&cli.run(&["-o", "json", "get", "workloads", "fixed"]).expect(0));
+    let mut fixed = cli.call(&["-o", "json", "get", "workloads", "fixed"]).expect(0).json();
     fixed["spec"]["requirements"]["sites"] = data!(["nord"]);
     std::fs::write(cli.path("narrowed.json"), fixed.to_string()).unwrap();
-    cli.run(&["apply", "-f", &cli.text("narrowed.json")]).expect(0);
-    let federation = json(&cli.run(&["-o", "json", "get", "federations", "dvc"]).expect(0));
+    cli.call(&["apply", "-f", &cli.text("narrowed.json")]).expect(0);
+    let federation = cli.call(&["-o", "json", "get", "federations", "dvc"]).expect(0).json();
     let pending = cli.path(".local/state/verbund/pending");
     std::fs::create_dir_all(&pending).unwrap();
     let note =
@@ -157,24 +157,24 @@ fn sites_left_narrowed(cli: &UserCli) -> std::path::PathBuf {
 }
 
 fn uncordon_brings_workloads_back(cli: &UserCli) {
-    let said = cli.run(&["--lang", "en", "cluster", "uncordon", "nord-1"]).expect(0);
+    let said = cli.call(&["--lang", "en", "cluster", "uncordon", "nord-1"]).expect(0);
     assert!(
-        said.talk.contains("verbund move kfz --back") && said.talk.contains("--bring-back"),
+        said.err.contains("verbund move kfz --back") && said.err.contains("--bring-back"),
         "{}",
         said.all()
     );
     assert_eq!((standing(cli), active(cli, "kfz")), (data!("active"), vec!["nord-2".to_owned()]));
 
-    cli.run(&["cluster", "uncordon", "nord-1", "--bring-back", "--yes"]).expect(0);
+    cli.call(&["cluster", "uncordon", "nord-1", "--bring-back", "--yes"]).expect(0);
     for workload in ["kfz", "web", "fixed"] {
         assert_eq!(active(cli, workload), ["nord-1"], "{workload}");
     }
 
     let said = cli
-        .run(&["--lang", "en", "cluster", "uncordon", "nord-1", "--bring-back", "--yes"])
+        .call(&["--lang", "en", "cluster", "uncordon", "nord-1", "--bring-back", "--yes"])
         .expect(0);
     assert!(
-        !said.talk.contains("verbund move"),
+        !said.err.contains("verbund move"),
         "no workload is left to bring back: {}",
         said.all()
     );

@@ -4,25 +4,25 @@ use std::io::Write as _;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
+use verbund_kit::{Said, UserCli};
 
-use crate::cli::sites::{Site, found};
-use crate::cli::{Said, UserCli, json as parsed};
+use crate::sites::{found, site_with_pki};
 
 const ANNA: [&str; 4] = ["--lang", "en", "--context", "anna"];
 
 fn anna(cli: &UserCli, arguments: &[&str]) -> Said {
-    cli.run(&[&ANNA[..], arguments].concat())
+    cli.call(&[&ANNA[..], arguments].concat())
 }
 
 /// Returns a resource as `get` prints it.
 fn shown(cli: &UserCli, kind: &str, name: &str) -> Value {
-    parsed(&anna(cli, &["get", kind, name, "-o", "json"]).expect(0))
+    anna(cli, &["get", kind, name, "-o", "json"]).expect(0).json()
 }
 
 /// Applies a document from standard input.
 fn apply(cli: &UserCli, document: &Value) -> Said {
     let mut child = cli
-        .with_passphrase(&[&ANNA[..], &["apply", "-f", "-"]].concat())
+        .command(&[&ANNA[..], &["apply", "-f", "-"]].concat())
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -34,8 +34,8 @@ fn apply(cli: &UserCli, document: &Value) -> Said {
 
 #[test]
 fn edits_change_only_the_given_fields() {
-    let cli = UserCli::new();
-    let nord = Site::new(&cli, "nord");
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
     let _running = found(&cli, &nord);
     sites(&cli);
     clusters(&cli);
@@ -69,7 +69,7 @@ fn sites(cli: &UserCli) {
     // A document with an outdated version is rejected as a whole.
     site["spec"]["land"] = json!("DE-HH");
     let said = apply(cli, &site).expect(1);
-    assert!(said.talk.contains("version"), "{}", said.talk);
+    assert!(said.err.contains("version"), "{}", said.err);
     assert_eq!(shown(cli, "sites", "nord")["spec"]["land"], "DE-NI");
     // A document with one wrong field is rejected as a whole.
     let mut wrong = now.clone();
@@ -110,7 +110,7 @@ fn clusters(cli: &UserCli) {
     assert_eq!(shown(cli, "clusters", "nord-1")["spec"]["price"], 18);
     document["spec"]["price"] = json!(19);
     assert!(
-        apply(cli, &document).expect(1).talk.contains("version"),
+        apply(cli, &document).expect(1).err.contains("version"),
         "control: an outdated version is rejected"
     );
 
@@ -134,7 +134,7 @@ fn clusters(cli: &UserCli) {
     let registered = agent("nord-2");
     assert!(registered.is_string(), "{registered}");
     let said = anna(cli, &["cluster", "add", "nord-2", "--price", "18"]).expect(0);
-    assert!(said.talk.contains("stays the same") && !cli.path("nord-2").exists(), "{}", said.all());
+    assert!(said.err.contains("stays the same") && !cli.path("nord-2").exists(), "{}", said.all());
     assert_eq!(
         (agent("nord-2"), &shown(cli, "clusters", "nord-2")["spec"]["price"]),
         (registered.clone(), &json!(18))
@@ -175,32 +175,32 @@ fn files(cli: &UserCli) {
     std::fs::write(&one, site("DE-SH")).unwrap();
     std::fs::write(&two, cluster.replace("zone", "zonne")).unwrap();
     let said = anna(cli, &["apply", "-f", &cli.text("folder")]).expect(1);
-    assert!(said.talk.contains("b.yml") && said.talk.contains("zonne"), "{}", said.talk);
+    assert!(said.err.contains("b.yml") && said.err.contains("zonne"), "{}", said.err);
     assert_eq!(state().0, json!("DE-HH"));
 }
 
 fn backups(cli: &UserCli) {
     let create = [&ANNA[..], &["backup", "create", "--out", "-"]].concat();
-    let bytes = cli.with_passphrase(&create).current_dir(cli.path("")).output().unwrap();
+    let bytes = cli.command(&create).output().unwrap();
     assert!(
         bytes.status.success() && !cli.path("-").exists(),
         "{}",
         String::from_utf8_lossy(&bytes.stderr)
     );
-    let mut verify: Command = cli.command(&["backup", "verify", "-"]);
+    let mut verify: Command = cli.bare_command(&["backup", "verify", "-"]);
     let mut verify =
         verify.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     verify.stdin.take().unwrap().write_all(&bytes.stdout).unwrap();
     let said: Said = verify.wait_with_output().unwrap().into();
-    assert!(matches!(said.code, Some(0 | 4)) && said.out.contains("nord"), "{}", said.all());
-    let said = cli.run(&["--lang", "en", "keys", "new", "--out", "-"]).expect(2);
-    assert!(said.talk.contains("--out"), "{}", said.talk);
+    assert!(matches!(said.code, 0 | 4) && said.out.contains("nord"), "{}", said.all());
+    let said = cli.call(&["--lang", "en", "keys", "new", "--out", "-"]).expect(2);
+    assert!(said.err.contains("--out"), "{}", said.err);
 }
 
 /// If the directory for the cache cannot be created, reading still works.
 fn without_a_cache(cli: &UserCli) {
     let read = |arguments: &[&str]| -> Said {
-        let mut command = cli.with_passphrase(&[&ANNA[..], arguments].concat());
+        let mut command = cli.command(&[&ANNA[..], arguments].concat());
         command
             .env("HOME", "/proc/none")
             .env("XDG_CONFIG_HOME", cli.path(".config"))
@@ -210,5 +210,5 @@ fn without_a_cache(cli: &UserCli) {
     };
     assert!(read(&["list", "sites"]).expect(0).out.contains("nord"));
     let said = read(&["site", "update", "nord", "--land", "DE-SH"]).expect(1);
-    assert!(said.talk.contains("XDG_STATE_HOME"), "{}", said.talk);
+    assert!(said.err.contains("XDG_STATE_HOME"), "{}", said.err);
 }

@@ -1,24 +1,21 @@
 //! If a remaining site answers, it computes the impact of an exclusion, even if the coordinator's
 //! context names the excluded site.
 
-use crate::cli::UserCli;
-use crate::cli::sites::{Site, found, join};
+use verbund_kit::UserCli;
+
+use crate::sites::{found, join, site_with_pki};
 
 #[test]
 fn exclusion_impact_comes_from_a_remaining_site() {
-    let cli = UserCli::new();
-    let (nord, sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let running = found(&cli, &nord);
     let _other = join(&cli, &sued, "DE-BY");
 
-    let (at, data, key) =
-        (format!("127.0.0.1:{}", sued.admin), cli.text("sued/data"), cli.text("c1"));
-    let key = format!("file:{key}");
-    cli.run(&["context", "add", "there", "--address", &at, "--data-dir", &data, "--key", &key])
-        .expect(0);
+    sued.add_context(&cli, "there", "c1").unwrap();
     // The context learns the other sites from the first answer.
     cli.until(&["--context", "there", "context", "show", "there"], |said| {
-        cli.run(&["--context", "there", "get", "sites"]);
+        cli.call(&["--context", "there", "get", "sites"]);
         said.out.contains("nord")
     });
 
@@ -35,13 +32,13 @@ fn exclusion_impact_comes_from_a_remaining_site() {
         "copied keys",
     ];
     let itself = "the site to be excluded";
-    let said = cli.run(&exclude);
-    assert!(said.talk.contains("copied keys") && !said.talk.contains(itself), "{}", said.all());
+    let said = cli.call(&exclude);
+    assert!(said.err.contains("copied keys") && !said.err.contains(itself), "{}", said.all());
 
     drop(running);
-    let said = cli.run(&exclude);
+    let said = cli.call(&exclude);
     assert!(
-        said.talk.contains(itself),
+        said.err.contains(itself),
         "the command must warn that only the excluded site answered: {}",
         said.all()
     );

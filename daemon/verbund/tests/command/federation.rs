@@ -2,69 +2,25 @@
 //! print on the way, for example about waiting requests, repeated approvals and a site that does
 //! not answer.
 
-use crate::cli::{Running, UserCli, port};
+use verbund_kit::{Said, Site, UserCli, WAIT_TIMEOUT};
 
-struct Site {
-    name: &'static str,
-    peers: u16,
-    admin: u16,
-}
-
-impl Site {
-    fn new(cli: &UserCli, name: &'static str, secret: &str) -> Self {
-        let site = Self { name, peers: port(), admin: port() };
-        let (data, secret) = (cli.text(&format!("{name}/data")), cli.text(secret));
-        std::fs::create_dir_all(cli.path(name)).unwrap();
-        let config = format!(
-            "dataDir: {data}\nsite: {name}\nlisten:\n  peers: ['127.0.0.1:{}']\n  admin: ['127.0.0.1:{}']\n\
-             advertise: ['127.0.0.1:{}']\npassphraseSource: file:{secret}\nlowDiskBytes: 1MiB\n\
-             raft: {{heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}}\n",
-            site.peers, site.admin, site.peers
-        );
-        std::fs::write(cli.path(&format!("{name}.yaml")), config).unwrap();
-        site
-    }
-
-    fn serve(&self, cli: &UserCli) -> Running {
-        let config = cli.text(&format!("{}.yaml", self.name));
-        Running::start(
-            cli.command(&["serve", "--config", &config]),
-            &cli.path(&format!("{}.log", self.name)),
-        )
-    }
-
-    fn context(&self, cli: &UserCli, name: &str, key: &str) {
-        let (data, key) =
-            (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
-        let address = format!("127.0.0.1:{}", self.admin);
-        cli.run(&[
-            "context",
-            "add",
-            name,
-            "--address",
-            &address,
-            "--data-dir",
-            &data,
-            "--key",
-            &key,
-        ])
-        .expect(0);
-    }
-}
+use crate::sites::{new_site, port, request_of};
 
 #[test]
 fn commands_work_from_founding_to_node_replacement() {
-    let cli = UserCli::new();
-    let coordinators = [cli.key("coordinator", "c1"), cli.key("coordinator", "c2")];
-    let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
+    let cli = UserCli::temporary().unwrap();
+    let coordinators =
+        [cli.new_key("coordinator", "c1").unwrap(), cli.new_key("coordinator", "c2").unwrap()];
+    let (anna, bert) = (cli.new_key("user", "anna").unwrap(), cli.new_key("user", "bert").unwrap());
     // The keys of the site sued have another passphrase than those of its users.
-    cli.secret("passphrase-of-sued", "the site's own\n");
-    let (nord, sued) =
-        (Site::new(&cli, "nord", "passphrase"), Site::new(&cli, "sued", "passphrase-of-sued"));
+    cli.secret("passphrase-of-sued", "the site's own\n").unwrap();
+    let (nord, sued) = (new_site(&cli, "nord"), new_site(&cli, "sued"));
+    let config = std::fs::read_to_string(sued.config()).unwrap();
+    let config = config.replace(&cli.text("passphrase"), &cli.text("passphrase-of-sued"));
+    std::fs::write(sued.config(), config).unwrap();
 
     // Found the federation, with the address of its API.
-    let (peers, api) =
-        (format!("127.0.0.1:{}", nord.peers), format!("api=127.0.0.1:{}", nord.admin));
+    let (peers, api) = (nord.peer_address(), format!("api=127.0.0.1:{}", nord.admin_port));
     let data = cli.text("nord/data");
     let mut found = vec![
         "found",
@@ -107,64 +63,69 @@ fn commands_work_from_founding_to_node_replacement() {
     // `found` rejects a key that the federation would not know, and creates nothing.
     let (stranger, own) =
         (format!("file:{}", cli.text("stranger")), format!("file:{}", cli.text("c1")));
-    cli.key("user", "stranger");
+    cli.new_key("user", "stranger").unwrap();
     let said = cli
-        .run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &stranger]].concat())
+        .call(&[&found[..], &["--lang", "en", "--context", "one", "--key", &stranger]].concat())
         .expect(2);
     assert!(
-        said.talk.contains("would not accept it") && !cli.path("nord/data").exists(),
+        said.err.contains("would not accept it") && !cli.path("nord/data").exists(),
         "{}",
         said.all()
     );
     let said = cli
-        .run(&[&found[..], &["--lang", "en", "--context", "one", "--key", &own]].concat())
+        .call(&[&found[..], &["--lang", "en", "--context", "one", "--key", &own]].concat())
         .expect(0);
-    assert!(said.talk.contains(&format!("--address 127.0.0.1:{} ", nord.admin)), "{}", said.talk);
-    assert!(said.talk.contains("verbund --context one status"), "{}", said.talk);
-    let mut at_nord = nord.serve(&cli);
-    nord.context(&cli, "two", "c2");
-    cli.until(&["--context", "one", "status"], |said| matches!(said.code, Some(0 | 4)));
+    assert!(
+        said.err.contains(&format!("--address 127.0.0.1:{} ", nord.admin_port)),
+        "{}",
+        said.err
+    );
+    assert!(said.err.contains("verbund --context one status"), "{}", said.err);
+    let mut at_nord = nord.serve(&cli).unwrap();
+    nord.add_context(&cli, "two", "c2").unwrap();
+    cli.until(&["--context", "one", "status"], |said| matches!(said.code, 0 | 4));
 
     // An empty list gives a readable message.
-    let said = cli.run(&["--lang", "en", "list", "catalogue"]).expect(0);
-    assert!(!said.talk.contains("no catalogue"), "{}", said.talk);
-    let said = cli.run(&["--lang", "de", "get", "sites", "west"]).expect(1);
-    assert!(said.talk.contains("verbund get sites"), "{}", said.talk);
+    let said = cli.call(&["--lang", "en", "list", "catalogue"]).expect(0);
+    assert!(!said.err.contains("no catalogue"), "{}", said.err);
+    let said = cli.call(&["--lang", "de", "get", "sites", "west"]).expect(1);
+    assert!(said.err.contains("verbund get sites"), "{}", said.err);
     // A user without permission gets advice, in German.
-    nord.context(&cli, "anna", "anna");
-    let said =
-        cli.run(&["--lang", "de", "--context", "anna", "policy", "delete", "x", "--yes"]).expect(1);
-    assert!(said.talk.contains("--context"), "{}", said.talk);
+    nord.add_context(&cli, "anna", "anna").unwrap();
+    let said = cli
+        .call(&["--lang", "de", "--context", "anna", "policy", "delete", "x", "--yes"])
+        .expect(1);
+    assert!(said.err.contains("--context"), "{}", said.err);
 
     // A site requests admission, and is listed while it waits.
     let mut create =
         vec!["org", "create", "akdb", "--display-name", "AKDB", "--role", "plattformbetreiber"];
     create.extend(["--administrator", "bert", "--administrator-key", &bert]);
-    cli.run(&create).expect(0);
-    let (invitation, config) = (cli.text("invitation"), cli.text("sued.yaml"));
-    cli.run(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    cli.call(&create).expect(0);
+    let (invitation, config) = (cli.text("invitation"), cli.text("sued/verbund.yaml"));
+    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
     reject_request(&cli, &sued);
-    cli.run(&["invite", "sued", "--org", "akdb", "--out", &invitation]).expect(0);
+    cli.call(&["invite", "sued", "--org", "akdb", "--out", &invitation]).expect(0);
     let (api, key) =
-        (format!("api=127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("bert")));
-    let peers = format!("127.0.0.1:{}", sued.peers);
+        (format!("api=127.0.0.1:{}", sued.admin_port), format!("file:{}", cli.text("bert")));
+    let peers = sued.peer_address();
     let mut join =
         vec!["join", &invitation, "--config", &config, "--land", "DE-BY", "--address", &peers];
     join.extend(["--address", &api, "--context", "sued", "--key", &key]);
-    let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("join.log"));
+    let mut joining = cli.spawn(&join, &cli.path("join.log")).unwrap();
     let hash = request_of(&cli, "sued");
-    let said = cli.run(&["--lang", "en", "site", "list"]).expect(0);
+    let said = cli.call(&["--lang", "en", "site", "list"]).expect(0);
     assert!(said.out.contains("sued") && said.out.contains("0 of 2"), "{}", said.out);
-    assert!(cli.run(&["site", "show", "sued"]).expect(8).out.contains("DE-BY"));
-    assert!(cli.run(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
+    assert!(cli.call(&["site", "show", "sued"]).expect(8).out.contains("DE-BY"));
+    assert!(cli.call(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
 
     // Starting the daemon now, or joining again with another Land, reports the waiting request.
     let said = cli.bare(&["--lang", "en", "serve", "--config", &config]).expect(1);
     assert!(
-        said.talk.contains("request for admission that waits")
-            && !said.talk.contains("verbund found"),
+        said.err.contains("request for admission that waits")
+            && !said.err.contains("verbund found"),
         "{}",
-        said.talk
+        said.err
     );
     let again = [
         "--lang",
@@ -178,62 +139,62 @@ fn commands_work_from_founding_to_node_replacement() {
         "--wait",
         "1s",
     ];
-    let said = cli.run(&again).expect(8);
+    let said = cli.call(&again).expect(8);
     assert!(
-        said.talk.contains("already sent with DE-BY") && said.talk.contains("not with DE-SN"),
+        said.err.contains("already sent with DE-BY") && said.err.contains("not with DE-SN"),
         "{}",
-        said.talk
+        said.err
     );
 
     // A repeated approval counts only once, so the request still waits.
     let approve = |context| {
-        cli.run(&["--context", context, "site", "approve", "sued", "--hash", &hash, "--yes"])
+        cli.call(&["--context", context, "site", "approve", "sued", "--hash", &hash, "--yes"])
     };
     approve("one").expect(8);
     let said = approve("one").expect(8);
     assert!(said.out.contains("1 ") && said.out.contains("2 "), "{}", said.all());
     approve("two").expect(0);
     assert_eq!(
-        joining.ended(),
+        joining.wait(WAIT_TIMEOUT).unwrap().code(),
         Some(0),
         "{}",
         std::fs::read_to_string(cli.path("join.log")).unwrap()
     );
-    assert!(!cli.run(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
+    assert!(!cli.call(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
     let said = std::fs::read_to_string(cli.path("join.log")).unwrap();
     assert!(
         said.contains(&format!("serve --config {config}"))
             && said.contains("--context sued status"),
         "{said}"
     );
-    let at_sued = sued.serve(&cli);
-    cli.until(&["--context", "sued", "get", "sites"], |said| said.code == Some(0));
+    let at_sued = sued.serve(&cli).unwrap();
+    cli.until(&["--context", "sued", "get", "sites"], |said| said.code == 0);
 
     // With the next command, even `status`, the context learns the address and the pin of the new
     // site. It also learns an address that changed a moment ago.
-    let shown = || cli.run(&["--context", "one", "context", "show", "one"]).expect(0).out;
-    cli.run(&["--context", "one", "status"]);
-    assert!(shown().contains(&format!("sued: 127.0.0.1:{}", sued.admin)), "{}", shown());
-    cli.run(&["--context", "sued", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
+    let shown = || cli.call(&["--context", "one", "context", "show", "one"]).expect(0).out;
+    cli.call(&["--context", "one", "status"]);
+    assert!(shown().contains(&format!("sued: 127.0.0.1:{}", sued.admin_port)), "{}", shown());
+    cli.call(&["--context", "sued", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
         .expect(0);
     let moved = |addresses: &[&str]| {
         let mut update = vec!["--context", "sued", "node", "update", "0.2"];
         addresses.iter().for_each(|address| update.extend(["--address", address]));
-        cli.run(&update).expect(0);
-        cli.run(&["--context", "one", "get", "sites"]).expect(0);
+        cli.call(&update).expect(0);
+        cli.call(&["--context", "one", "get", "sites"]).expect(0);
     };
     moved(&[&peers, "api=127.0.0.1:1"]);
     assert!(shown().contains("sued: 127.0.0.1:1\n"), "{}", shown());
     moved(&[&peers, &api]);
-    assert!(shown().contains(&format!("sued: 127.0.0.1:{}\n", sued.admin)), "{}", shown());
+    assert!(shown().contains(&format!("sued: 127.0.0.1:{}\n", sued.admin_port)), "{}", shown());
 
     // Replacing a node that still answers needs explicit consent.
     let replace = ["--lang", "en", "--context", "one", "node", "replace-voter", "0.2", "--yes"];
-    let said = cli.run(&replace).expect(3);
+    let said = cli.call(&replace).expect(3);
     assert!(
-        said.talk.contains("sued") && said.talk.contains("--accept running-node"),
+        said.err.contains("sued") && said.err.contains("--accept running-node"),
         "{}",
-        said.talk
+        said.err
     );
 
     audit(&cli);
@@ -241,44 +202,44 @@ fn commands_work_from_founding_to_node_replacement() {
     // Only nord votes. Without it, sued answers: with stale data on request, otherwise with an
     // error about the quorum.
     drop(at_nord);
-    let said = cli.run(&["--lang", "en", "--context", "one", "get", "sites", "--stale"]).expect(0);
-    assert!(said.out.contains("nord") && said.talk.contains("sued"), "{}", said.all());
-    let said = cli.run(&["--lang", "en", "--context", "one", "get", "sites"]).expect(1);
-    assert!(said.talk.contains("majority") && said.talk.contains("--stale"), "{}", said.talk);
+    let said = cli.call(&["--lang", "en", "--context", "one", "get", "sites", "--stale"]).expect(0);
+    assert!(said.out.contains("nord") && said.err.contains("sued"), "{}", said.all());
+    let said = cli.call(&["--lang", "en", "--context", "one", "get", "sites"]).expect(1);
+    assert!(said.err.contains("majority") && said.err.contains("--stale"), "{}", said.err);
     // `network check` works without a majority, too.
     let said = cli
-        .run(&["--lang", "en", "--context", "sued", "network", "check", "--config", &config])
+        .call(&["--lang", "en", "--context", "sued", "network", "check", "--config", &config])
         .expect(3);
     assert!(
-        said.out.contains("nord") && said.out.contains(&nord.peers.to_string()),
+        said.out.contains("nord") && said.out.contains(&nord.peer_port.to_string()),
         "{}",
         said.all()
     );
-    at_nord = nord.serve(&cli);
+    at_nord = nord.serve(&cli).unwrap();
     cli.until(&["--context", "one", "get", "sites"], |said| {
-        said.code == Some(0) && !said.talk.contains("sued")
+        said.code == 0 && !said.err.contains("sued")
     });
 
     // Both coordinators approve the replacement of sued's node while it is stopped.
-    sued.context(&cli, "one-at-sued", "c1");
-    cli.run(&["--context", "one-at-sued", "get", "sites"]).expect(0);
+    sued.add_context(&cli, "one-at-sued", "c1").unwrap();
+    cli.call(&["--context", "one-at-sued", "get", "sites"]).expect(0);
     drop(at_sued);
     invite_while_own_site_is_down(&cli);
-    let said = cli.run(&[&replace[..], &["--accept-running-node"]].concat()).expect(8);
+    let said = cli.call(&[&replace[..], &["--accept-running-node"]].concat()).expect(8);
     let hash = said.out.split_whitespace().rfind(|word| word.len() == 64).unwrap().to_owned();
-    let said = cli.run(&["--lang", "en", "--context", "one", "status"]);
+    let said = cli.call(&["--lang", "en", "--context", "one", "status"]);
     assert!(said.out.contains(&format!("verbund approve {}", &hash[..12])), "{}", said.out);
     assert!(said.out.contains("--pki-url"), "the missing --pki-url is reported: {}", said.out);
-    let said = cli.run(&["--lang", "en", "proposal", "show", &hash[..12]]).expect(0);
+    let said = cli.call(&["--lang", "en", "proposal", "show", &hash[..12]]).expect(0);
     assert!(said.out.contains("0.2") && said.out.contains("1 of 2"), "{}", said.out);
     let again =
-        cli.run(&["--context", "one", "proposal", "approve", &hash[..12], "--yes"]).expect(8);
+        cli.call(&["--context", "one", "proposal", "approve", &hash[..12], "--yes"]).expect(8);
     assert!(again.out.contains('1') && again.out.contains('2'), "{}", again.all());
     let said = cli
-        .run(&["--lang", "en", "--context", "two", "proposal", "approve", &hash[..12], "--yes"])
+        .call(&["--lang", "en", "--context", "two", "proposal", "approve", &hash[..12], "--yes"])
         .expect(0);
     assert!(said.out.contains("0.2"), "the output names the replaced node: {}", said.out);
-    let said = cli.run(&["--lang", "en", "--context", "one", "status"]).expect(4);
+    let said = cli.call(&["--lang", "en", "--context", "one", "status"]).expect(4);
     assert!(
         said.out.contains("sued has no node") && said.out.contains("verbund node add"),
         "{}",
@@ -286,13 +247,12 @@ fn commands_work_from_founding_to_node_replacement() {
     );
 
     // After a restart, the node learns from nord that it was removed.
-    let _at_sued = sued.serve(&cli);
-    let given_up =
-        |said: &crate::cli::Said| said.code == Some(3) && said.out.contains("removed permanently");
+    let _at_sued = sued.serve(&cli).unwrap();
+    let given_up = |said: &Said| said.code == 3 && said.out.contains("removed permanently");
     cli.until(&["--lang", "en", "--context", "sued", "status"], given_up);
 
     // The site gets a new node. This needs two passphrases, which are different here.
-    nord.context(&cli, "bert-at-nord", "bert");
+    nord.add_context(&cli, "bert-at-nord", "bert").unwrap();
     let (old, new) = (cli.text("sued/data"), cli.text("sued/data-2"));
     let add = [
         "--context",
@@ -307,20 +267,20 @@ fn commands_work_from_founding_to_node_replacement() {
         "--data-dir",
         &new,
     ];
-    let said = cli.run(&[&add[..], &["--address", &peers]].concat()).expect(1);
+    let said = cli.call(&[&add[..], &["--address", &peers]].concat()).expect(1);
     assert!(
-        said.talk.contains("wrong passphrase"),
+        said.err.contains("wrong passphrase"),
         "control: the keys have another passphrase: {}",
-        said.talk
+        said.err
     );
-    let said = cli.run(&[&add[..], &["--config", &config]].concat()).expect(0);
-    assert!(said.talk.contains(&format!("serve --config {config}")), "{}", said.talk);
+    let said = cli.call(&[&add[..], &["--config", &config]].concat()).expect(0);
+    assert!(said.err.contains(&format!("serve --config {config}")), "{}", said.err);
     assert!(
-        said.talk.contains(&format!("{old}/keys/root.key")),
+        said.err.contains(&format!("{old}/keys/root.key")),
         "the root key stays in the old directory: {}",
-        said.talk
+        said.err
     );
-    assert!(cli.run(&["--context", "one", "list", "nodes"]).expect(0).out.contains("0.3"));
+    assert!(cli.call(&["--context", "one", "list", "nodes"]).expect(0).out.contains("0.3"));
     drop(at_nord);
 }
 
@@ -340,8 +300,8 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
         "--out",
         &invitation,
     ];
-    let said = cli.run(&invite).expect(0);
-    assert!(said.talk.contains("nord"), "nord answered: {}", said.talk);
+    let said = cli.call(&invite).expect(0);
+    assert!(said.err.contains("nord"), "nord answered: {}", said.err);
 
     let (config, address) = (cli.text("west/verbund.yaml"), format!("127.0.0.1:{}", port()));
     let join = [
@@ -355,10 +315,10 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
         "--address",
         &address,
     ];
-    let said = cli.run(&join).expect(8);
+    let said = cli.call(&join).expect(8);
 
     let hash = said
-        .talk
+        .err
         .lines()
         .map(str::trim)
         .find(|line| line.len() == 64 && line.bytes().all(|b| b.is_ascii_hexdigit()));
@@ -366,7 +326,7 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
     let hash = hash.unwrap_or_else(|| panic!("{}", said.all()));
     let refuse =
         ["--context", "one", "site", "refuse", "west", "--hash", hash, "--reason", "test", "--yes"];
-    cli.run(&refuse).expect(0);
+    cli.call(&refuse).expect(0);
 }
 
 /// An export must end at an index that a majority of sites has signed. Otherwise the error names
@@ -374,29 +334,40 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
 fn audit(cli: &UserCli) {
     let out = cli.text("audit.export");
     let export = |to: &str| {
-        cli.run(&["--lang", "en", "--context", "one", "audit", "export", "--out", &out, "--to", to])
+        cli.call(&[
+            "--lang",
+            "en",
+            "--context",
+            "one",
+            "audit",
+            "export",
+            "--out",
+            &out,
+            "--to",
+            to,
+        ])
     };
-    let named = |said: &crate::cli::Said| {
-        let word = said.talk.split("the first is ").nth(1)?;
+    let named = |said: &Said| {
+        let word = said.err.split("the first is ").nth(1)?;
         Some(word.split('.').next()?.to_owned())
     };
 
     cli.until(&["--context", "one", "status"], |_| {
         let said = export("1").expect(1);
-        named(&said).is_some_and(|first| export(&first).code == Some(0))
+        named(&said).is_some_and(|first| export(&first).code == 0)
     });
 
     // `audit list` reads the exported file, too. Its JSON is the same in every language.
     let list = |lang: &str, more: &[&str]| {
         let arguments =
             [&["--lang", lang, "--context", "one", "audit", "list", &out], more].concat();
-        cli.run(&arguments).expect(0)
+        cli.call(&arguments).expect(0)
     };
 
     // The first export may end before the entry about bert. A later one contains it.
     cli.until(&["--context", "one", "status"], |_| {
         std::fs::remove_file(&out).unwrap();
-        cli.run(&["--context", "one", "audit", "export", "--out", &out]).expect(0);
+        cli.call(&["--context", "one", "audit", "export", "--out", &out]).expect(0);
         list("en", &["--author", "bert"]).out.contains("gave akdb/bert the role")
     });
     let said = list("en", &["--author", "bert"]);
@@ -417,7 +388,7 @@ fn audit(cli: &UserCli) {
 
     let index = created["index"].to_string();
     let said = cli
-        .run(&[
+        .call(&[
             "--lang",
             "de",
             "--context",
@@ -438,71 +409,41 @@ fn audit(cli: &UserCli) {
     );
 }
 
-/// Waits for the site's request, and returns its hash.
-fn request_of(cli: &UserCli, site: &str) -> String {
-    let hash_in = |said: &crate::cli::Said| {
-        let all: serde_json::Value = serde_json::from_str(&said.out).ok()?;
-        let waits = |item: &&serde_json::Value| {
-            item["spec"]["request"]["site"] == site && item["status"]["refused"].is_null()
-        };
-        let found = all["items"].as_array()?.iter().find(waits)?;
-        Some(found["metadata"]["name"].as_str()?.to_owned())
-    };
-    let list = ["--context", "one", "list", "admissions", "-o", "json"];
-    hash_in(&cli.until(&list, |said| hash_in(said).is_some())).unwrap()
-}
-
 /// One coordinator approves a site, and the other one rejects it. The site gets the reason, and
 /// stops waiting.
 fn reject_request(cli: &UserCli, site: &Site) {
-    let (invitation, config) =
-        (cli.text("first.invitation"), cli.text(&format!("{}.yaml", site.name)));
-    cli.run(&["invite", site.name, "--org", "akdb", "--out", &invitation]).expect(0);
+    let name = site.name.as_str();
+    let (invitation, config) = (cli.text("first.invitation"), site.config().display().to_string());
+    cli.call(&["invite", name, "--org", "akdb", "--out", &invitation]).expect(0);
     let join = ["--lang", "de", "join", &invitation, "--config", &config, "--land", "DE-BY"];
-    let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("refused.log"));
+    let mut joining = cli.spawn(&join, &cli.path("refused.log")).unwrap();
 
-    let hash = request_of(cli, site.name);
-    cli.run(&["--context", "one", "site", "approve", site.name, "--hash", &hash, "--yes"])
-        .expect(8);
+    let hash = request_of(cli, name);
+    cli.call(&["--context", "one", "site", "approve", name, "--hash", &hash, "--yes"]).expect(8);
 
     let reason = "Fingerabdruck passt nicht";
-    let refuse =
-        ["--context", "two", "site", "refuse", site.name, "--hash", &hash, "--reason", reason];
+    let refuse = ["--context", "two", "site", "refuse", name, "--hash", &hash, "--reason", reason];
     assert!(
-        cli.run(&refuse).expect(2).talk.contains("--yes"),
+        cli.call(&refuse).expect(2).err.contains("--yes"),
         "without a terminal, the command needs --yes"
     );
-    let said = cli.run(&[&refuse[..], &["--yes", "--lang", "en"]].concat()).expect(0);
-    assert!(said.talk.contains("verbund invite sued --org akdb"), "{}", said.talk);
+    let said = cli.call(&[&refuse[..], &["--yes", "--lang", "en"]].concat()).expect(0);
+    assert!(said.err.contains("verbund invite sued --org akdb"), "{}", said.err);
 
-    assert_eq!(joining.ended(), Some(1));
+    assert_eq!(joining.wait(WAIT_TIMEOUT).unwrap().code(), Some(1));
     let said = std::fs::read_to_string(cli.path("refused.log")).unwrap();
     assert!(said.contains(reason) && said.contains("endgültig abgelehnt"), "{said}");
 
     // Another `join` prints the reason again, and so does a late approval.
-    assert!(cli.run(&join).expect(1).talk.contains(reason));
-    let approve = [
-        "--lang",
-        "en",
-        "--context",
-        "one",
-        "site",
-        "approve",
-        site.name,
-        "--hash",
-        &hash,
-        "--yes",
-    ];
-    let said = cli.run(&approve).expect(1);
-    assert!(
-        said.talk.contains(reason) && said.talk.contains("verbund invite sued"),
-        "{}",
-        said.talk
-    );
+    assert!(cli.call(&join).expect(1).err.contains(reason));
+    let approve =
+        ["--lang", "en", "--context", "one", "site", "approve", name, "--hash", &hash, "--yes"];
+    let said = cli.call(&approve).expect(1);
+    assert!(said.err.contains(reason) && said.err.contains("verbund invite sued"), "{}", said.err);
 
     assert!(
-        !cli.run(&["--context", "one", "status"]).out.contains(site.name),
+        !cli.call(&["--context", "one", "status"]).out.contains(name),
         "a rejected request no longer waits"
     );
-    assert!(cli.run(&["--context", "one", "list", "admissions"]).expect(0).out.contains(reason));
+    assert!(cli.call(&["--context", "one", "list", "admissions"]).expect(0).out.contains(reason));
 }

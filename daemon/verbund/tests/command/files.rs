@@ -6,9 +6,9 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use verbund_agent_core::files::protocol::Fate;
 use verbund_agent_core::{Driver as _, Object, ObjectKey, Origin};
+use verbund_kit::Said;
 use verbund_model::resource::FileTrouble;
 
-use crate::cli::{Said, json};
 use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster, workload};
 
 /// Returns a workload that copies the claim `media`, and has these further objects.
@@ -62,7 +62,7 @@ impl Copying {
     }
 
     fn log(&self) -> Value {
-        json(&self.says("get data-copies fach -o json", 0, &[]))["status"].take()
+        self.says("get data-copies fach -o json", 0, &[]).json()["status"].take()
     }
 
     /// Waits until the standby has a current copy.
@@ -95,7 +95,7 @@ fn gaps_are_named_before_and_after_apply() {
     let run = Copying::new();
     let scene = &run.scene;
     assert_eq!(
-        json(&run.says("get workloads fach -o json", 0, &[]))["spec"]["failover"],
+        run.says("get workloads fach -o json", 0, &[]).json()["spec"]["failover"],
         "automatic"
     );
     contains(&scene.apply("anna", "Workload", "fach", &with_files(&[])).expect(0), &["unchanged"]);
@@ -203,7 +203,7 @@ fn kept_files_return_only_with_the_flag() {
         &["late\u{fffd}[2J.txt", "replaces a file", "stays kept"],
     );
     assert!(!said.all().contains('\u{1b}'));
-    let listed = json(&run.says("describe files fach --cluster nord-1 -o json", 0, &[]));
+    let listed = run.says("describe files fach --cluster nord-1 -o json", 0, &[]).json();
     assert_eq!(listed["clusters"][0]["volumes"][0]["keptFiles"]["files"][1]["path"], "new.txt");
 
     let page = Page::open(&run.scene.cli);

@@ -5,14 +5,10 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, Instant};
 
 use verbund_guard::wire;
+use verbund_kit::{UserCli, until_true};
 use verbund_lease::{Denied, Grant};
-
-use crate::cli::UserCli;
-
-const BOUND: Duration = Duration::from_secs(60);
 
 /// Answers guards as an agent does, and grants or denies the lease.
 struct Answers {
@@ -60,17 +56,9 @@ impl Answers {
     }
 }
 
-fn until(what: &str, mut condition: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !condition() {
-        assert!(begun.elapsed() < BOUND, "timed out waiting for {what}");
-        std::thread::sleep(Duration::from_millis(10));
-    }
-}
-
 fn code(child: &mut Child) -> Option<i32> {
     let mut status = None;
-    until("the guard's end", || {
+    until_true("the guard did not end", || {
         status = child.try_wait().unwrap();
         status.is_some()
     });
@@ -85,7 +73,9 @@ fn check_guard(mut guard: Command, answers: &Answers, mark: &Path) {
     guard.args(["--any-process", "--", "/bin/sh", "-c", &script]);
     let mut running = answers.environment(&mut guard).spawn().unwrap();
     let before = answers.asked.load(Ordering::SeqCst);
-    until("five questions", || answers.asked.load(Ordering::SeqCst) >= before + 5);
+    until_true("the guard did not ask five times", || {
+        answers.asked.load(Ordering::SeqCst) >= before + 5
+    });
     assert!(
         running.try_wait().unwrap().is_none() && !mark.exists(),
         "the program was started without a lease"
@@ -97,8 +87,8 @@ fn check_guard(mut guard: Command, answers: &Answers, mark: &Path) {
 
 #[test]
 fn guard_and_its_copy_wait_for_a_lease() {
-    let (cli, answers) = (UserCli::new(), Answers::start());
-    check_guard(cli.command(&["guard", "run"]), &answers, &cli.path("first"));
+    let (cli, answers) = (UserCli::temporary().unwrap(), Answers::start());
+    check_guard(cli.bare_command(&["guard", "run"]), &answers, &cli.path("first"));
     let copy = cli.text("volume/guard");
     std::fs::create_dir(cli.path("volume")).unwrap();
     cli.bare(&["guard", "copy", &copy]).expect(0);
@@ -109,14 +99,14 @@ fn guard_and_its_copy_wait_for_a_lease() {
 
 #[test]
 fn invalid_guard_commands_are_rejected() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let said = cli.bare(&["--lang", "de", "guard", "copy", &cli.text("waechter")]).expect(2);
-    assert!(said.talk.contains("guard oder verbund-guard"), "{}", said.talk);
+    assert!(said.err.contains("guard oder verbund-guard"), "{}", said.err);
     assert!(!cli.path("waechter").exists());
     let said = cli.bare(&["guard", "run", "--", "true"]).expect(2);
-    assert!(said.talk.contains("VERBUND_WORKLOAD is not set"), "{}", said.talk);
+    assert!(said.err.contains("VERBUND_WORKLOAD is not set"), "{}", said.err);
     let said = cli.bare(&["guard", "run"]).expect(2);
-    assert!(said.talk.contains("PROGRAM"), "{}", said.talk);
+    assert!(said.err.contains("PROGRAM"), "{}", said.err);
     // Options after `--` belong to the guarded program.
     let help = cli.bare(&["--lang", "de", "guard", "run", "--help"]).expect(0).out;
     assert!(help.contains("--any-process") && help.contains("VERBUND_GUARD_DESK"), "{help}");

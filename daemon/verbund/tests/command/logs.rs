@@ -4,157 +4,22 @@
 use std::path::Path;
 
 use serde_json::Value;
+use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT, until_true};
 
-use crate::cli::{Running, Said, UserCli, json, page, port, until};
-
-pub struct Site {
-    pub name: &'static str,
-    pub peers: u16,
-    pub admin: u16,
-    pub agents: u16,
-}
-
-impl Site {
-    pub fn new(cli: &UserCli, name: &'static str) -> Self {
-        let site = Self { name, peers: port(), admin: port(), agents: port() };
-        let (data, secret) = (cli.text(&format!("{name}/data")), cli.text("passphrase"));
-        std::fs::create_dir_all(cli.path(name)).unwrap();
-        let Self { peers, admin, agents, .. } = &site;
-        let config = format!(
-            "dataDir: {data}\nsite: {name}\nlisten:\n  peers: ['127.0.0.1:{peers}']\n  admin: ['127.0.0.1:{admin}']\n  \
-             agents: ['127.0.0.1:{agents}']\nadvertise: ['127.0.0.1:{peers}']\npassphraseSource: file:{secret}\n\
-             lowDiskBytes: 1MiB\nraft: {{heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}}\n"
-        );
-        std::fs::write(cli.path(&format!("{name}.yaml")), config).unwrap();
-        site
-    }
-
-    pub fn serve(&self, cli: &UserCli) -> Running {
-        let config = cli.text(&format!("{}.yaml", self.name));
-        Running::start(
-            cli.command(&["serve", "--config", &config]),
-            &cli.path(&format!("{}.log", self.name)),
-        )
-    }
-
-    pub fn context(&self, cli: &UserCli, name: &str, key: &str) {
-        let (data, key) =
-            (cli.text(&format!("{}/data", self.name)), format!("file:{}", cli.text(key)));
-        let address = format!("127.0.0.1:{}", self.admin);
-        cli.run(&[
-            "context",
-            "add",
-            name,
-            "--address",
-            &address,
-            "--data-dir",
-            &data,
-            "--key",
-            &key,
-        ])
-        .expect(0);
-    }
-}
-
-/// Founds a federation at nord, where dataport runs software, and admits sued, which akdb operates.
-pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
-    let coordinators = [cli.key("coordinator", "c1"), cli.key("coordinator", "c2")];
-    let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
-    let (nord, sued) = (Site::new(cli, "nord"), Site::new(cli, "sued"));
-    let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
-    let mut found = vec![
-        "found",
-        "--name",
-        "dvc",
-        "--threshold",
-        "2",
-        "--organisation",
-        "dataport",
-        "--site",
-        "nord",
-    ];
-    found.extend(["--timings", "quick"]);
-    found.extend([
-        "--role",
-        "koordinierungsstelle",
-        "--role",
-        "plattformbetreiber",
-        "--role",
-        "softwarebetreiber",
-    ]);
-    found.extend([
-        "--land",
-        "DE-SH",
-        "--administrator",
-        "anna",
-        "--administrator-key",
-        &anna,
-        "--address",
-        &peers,
-    ]);
-    found.extend([
-        "--coordinator",
-        &coordinators[0],
-        "--coordinator",
-        &coordinators[1],
-        "--data-dir",
-        &data,
-    ]);
-    cli.run(&found).expect(0);
-    let at_nord = nord.serve(cli);
-    for (context, key) in [("one", "c1"), ("two", "c2"), ("anna", "anna")] {
-        nord.context(cli, context, key);
-    }
-    cli.until(&["--context", "one", "status"], |said| matches!(said.code, Some(0 | 4)));
-
-    let mut create = vec!["--context", "one", "org", "create", "akdb", "--display-name", "AKDB"];
-    create.extend([
-        "--role",
-        "plattformbetreiber",
-        "--administrator",
-        "bert",
-        "--administrator-key",
-        &bert,
-    ]);
-    cli.run(&create).expect(0);
-    let invitation = cli.text("invitation");
-    cli.run(&["--context", "one", "invite", "sued", "--org", "akdb", "--out", &invitation])
-        .expect(0);
-    let (data, peers) = (cli.text("sued/data"), format!("127.0.0.1:{}", sued.peers));
-    cli.run(&["init", "--site", "sued", "--federation", "dvc", "--data-dir", &data]).expect(0);
-    let join = ["join", &invitation, "--data-dir", &data, "--land", "DE-BY", "--address", &peers];
-    let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("join.log"));
-    let said = cli.until(&["--context", "one", "list", "admissions", "-o", "json"], |said| {
-        said.out.contains("sued")
-    });
-    let admissions: Value = serde_json::from_str(&said.out).unwrap();
-    let hash = admissions["items"][0]["metadata"]["name"].as_str().unwrap().to_owned();
-    cli.run(&["--context", "one", "site", "approve", "sued", "--hash", &hash, "--yes"]).expect(8);
-    cli.run(&["--context", "two", "site", "approve", "sued", "--hash", &hash, "--yes"]).expect(0);
-    assert_eq!(
-        joining.ended(),
-        Some(0),
-        "{}",
-        std::fs::read_to_string(cli.path("join.log")).unwrap()
-    );
-    let at_sued = sued.serve(cli);
-    sued.context(cli, "bert", "bert");
-    cli.until(&["--context", "bert", "get", "sites"], |said| said.code == Some(0));
-    ([nord, sued], [at_nord, at_sued])
-}
+use crate::sites::{page, port, two_sites};
 
 /// Registers a cluster of sued and starts its agent. Returns the agent with the port of its
 /// metrics.
-fn cluster(cli: &UserCli, sued: &Site) -> (Running, u16) {
-    cli.run(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
+fn cluster(cli: &UserCli, sued: &Site) -> (Process, u16) {
+    cli.call(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
         .expect(0);
 
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: sued}\nspec:\n  land: DE-BY\n  facts: {coordinates: \
                  {latitude: 48.1, longitude: 11.5}, country: DE, operator: public, fallback: true}\n";
     std::fs::write(cli.path("facts.yaml"), facts).unwrap();
-    cli.run(&["--context", "bert", "apply", "-f", &cli.text("facts.yaml")]).expect(0);
+    cli.call(&["--context", "bert", "apply", "-f", &cli.text("facts.yaml")]).expect(0);
 
-    let (folder, agents) = (cli.text("agent"), format!("127.0.0.1:{}", sued.agents));
+    let (folder, agents) = (cli.text("agent"), sued.agents_address());
     let add = [
         "--context",
         "bert",
@@ -168,15 +33,15 @@ fn cluster(cli: &UserCli, sued: &Site) -> (Running, u16) {
         "--agents",
         &agents,
     ];
-    cli.run(&add).expect(0);
+    cli.call(&add).expect(0);
     agent(cli)
 }
 
-fn agent(cli: &UserCli) -> (Running, u16) {
+fn agent(cli: &UserCli) -> (Process, u16) {
     let metrics = port();
     let (folder, listen) = (cli.text("agent"), format!("127.0.0.1:{metrics}"));
     let run = ["agent", "run", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
-    (Running::start(cli.with_passphrase(&run), &cli.path("agent.log")), metrics)
+    (cli.spawn(&run, &cli.path("agent.log")).unwrap(), metrics)
 }
 
 /// Checks the probes and metrics of an agent that runs one workload.
@@ -209,14 +74,14 @@ fn apply(cli: &UserCli, replicas: u32) {
          capabilities: {{drop: [ALL]}}}}\n"
     );
     std::fs::write(cli.path("register.yaml"), manifest).unwrap();
-    cli.run(&["--context", "anna", "apply", "-f", &cli.text("register.yaml")]).expect(0);
+    cli.call(&["--context", "anna", "apply", "-f", &cli.text("register.yaml")]).expect(0);
 }
 
 /// The line that each simulated pod writes when it serves.
 const LINE: &str = "epoch 1: Ready";
 
 fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
-    cli.run(&[
+    cli.call(&[
         "--context",
         "anna",
         "role",
@@ -229,26 +94,36 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
     .expect(0);
 
     for user in ["clara", "dora"] {
-        let key = cli.key("user", user);
-        cli.run(&["--context", "anna", "user", "create", user, "--org", "dataport", "--key", &key])
-            .expect(0);
-        nord.context(cli, user, user);
+        let key = cli.new_key("user", user).unwrap();
+        cli.call(&[
+            "--context",
+            "anna",
+            "user",
+            "create",
+            user,
+            "--org",
+            "dataport",
+            "--key",
+            &key,
+        ])
+        .expect(0);
+        nord.add_context(cli, user, user).unwrap();
     }
-    cli.run(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"])
+    cli.call(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"])
         .expect(0);
 
-    nord.context(cli, "bert-at-nord", "bert");
-    sued.context(cli, "anna-at-sued", "anna");
+    nord.add_context(cli, "bert-at-nord", "bert").unwrap();
+    sued.add_context(cli, "anna-at-sued", "anna").unwrap();
 }
 
 #[test]
 fn logs_and_events_are_readable_at_other_sites() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let ([nord, sued], [at_nord, at_sued]) = two_sites(&cli);
     create_users(&cli, &nord, &sued);
     let (running, metrics) = cluster(&cli, &sued);
     // No cluster has a copy yet.
-    cli.run(&["--lang", "de", "--context", "anna", "logs", "register"]).expect(1);
+    cli.call(&["--lang", "de", "--context", "anna", "logs", "register"]).expect(1);
     apply(&cli, 1);
     let ready = |said: &Said| said.out.contains("\"ready\"");
     cli.until(&["--context", "anna", "get", "placements", "register", "-o", "json"], ready);
@@ -258,12 +133,12 @@ fn logs_and_events_are_readable_at_other_sites() {
         cli.until(&["--context", "anna", "logs", "register"], |said| said.out.contains(LINE));
     assert_eq!(
         (said.code, said.out.as_str()),
-        (Some(0), format!("sued-1 web-1/simulated: {LINE}\n").as_str())
+        (0, format!("sued-1 web-1/simulated: {LINE}\n").as_str())
     );
-    let said = json(
-        &cli.run(&["--context", "anna", "-o", "json", "logs", "register", "--cluster", "sued-1"])
-            .expect(0),
-    );
+    let said = cli
+        .call(&["--context", "anna", "-o", "json", "logs", "register", "--cluster", "sued-1"])
+        .expect(0)
+        .json();
     assert_eq!(
         (&said["copies"][0]["site"], &said["copies"][0]["found"][0]["text"]),
         (&"sued".into(), &LINE.into())
@@ -272,20 +147,20 @@ fn logs_and_events_are_readable_at_other_sites() {
         [&["--pod", "web-9"][..], &["--container", "other"], &["--tail", "0"], &["--previous"]]
     {
         let said = cli
-            .run(&[&["--context", "anna", "-o", "json", "logs", "register"], none].concat())
+            .call(&[&["--context", "anna", "-o", "json", "logs", "register"], none].concat())
             .expect(0);
-        assert_eq!(json(&said)["copies"][0]["found"], Value::Array(Vec::new()), "{none:?}");
+        assert_eq!(said.json()["copies"][0]["found"], Value::Array(Vec::new()), "{none:?}");
     }
-    let said = cli.run(&["--context", "anna", "logs", "register", "--since", "1h"]).expect(0);
+    let said = cli.call(&["--context", "anna", "logs", "register", "--since", "1h"]).expect(0);
     assert!(said.out.contains(LINE), "{}", said.all());
-    cli.run(&["--context", "anna", "logs", "register", "--cluster", "west-1"]).expect(1);
-    let said = cli.run(&["--lang", "en", "--context", "anna", "events", "register"]).expect(0);
+    cli.call(&["--context", "anna", "logs", "register", "--cluster", "west-1"]).expect(1);
+    let said = cli.call(&["--lang", "en", "--context", "anna", "events", "register"]).expect(0);
     assert!(said.out.contains("Started") && said.out.contains("Pod/web-1"), "{}", said.all());
 
     // A watch prints the current state first, and ends here because the workload is not moving.
     let watch = ["--context", "anna", "describe", "workload", "register", "--watch"];
-    let mut watching = Running::start(cli.with_passphrase(&watch), &cli.path("settled"));
-    assert_eq!(watching.ended(), Some(0));
+    let mut watching = cli.spawn(&watch, &cli.path("settled")).unwrap();
+    assert_eq!(watching.wait(WAIT_TIMEOUT).unwrap().code(), Some(0));
     let settled = std::fs::read_to_string(cli.path("settled")).unwrap();
     assert!(settled.contains("sued-1"), "{settled}");
 
@@ -294,7 +169,7 @@ fn logs_and_events_are_readable_at_other_sites() {
     check_permissions(&cli);
     check_following(&cli);
     // The daemons do not store or log these lines.
-    for kept in ["nord/data", "sued/data", "nord.log", "sued.log"] {
+    for kept in ["nord/data", "sued/data", "nord/log", "sued/log"] {
         assert!(
             !contains(&cli.path(kept), LINE.as_bytes()),
             "{kept} contains a line of the customer's log"
@@ -308,14 +183,13 @@ fn logs_and_events_are_readable_at_other_sites() {
     // An unreachable agent is named, and so is an unreachable site.
     drop(running);
     let gone = |said: &Said| {
-        said.code == Some(1)
-            && said.talk.contains("sued-1 (sued)")
-            && said.talk.contains("not connected to any reachable node")
+        said.code == 1
+            && said.err.contains("sued-1 (sued)")
+            && said.err.contains("not connected to any reachable node")
     };
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
     drop(at_sued);
-    let gone =
-        |said: &Said| said.code == Some(1) && said.talk.contains("No node of site sued answered");
+    let gone = |said: &Said| said.code == 1 && said.err.contains("No node of site sued answered");
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
     drop(at_nord);
 }
@@ -325,7 +199,7 @@ fn logs_and_events_are_readable_at_other_sites() {
 fn check_server_plan(cli: &UserCli) {
     let plan = |context: &str, file: &str| {
         let (context, file) = (["--lang", "en", "--context", context], cli.text(file));
-        cli.run(&[&context[..], &["plan", "--server", "-f", &file]].concat())
+        cli.call(&[&context[..], &["plan", "--server", "-f", &file]].concat())
     };
 
     let said = plan("anna", "register.yaml").expect(0);
@@ -349,30 +223,30 @@ fn check_server_plan(cli: &UserCli) {
         .unwrap();
     let said = plan("anna", "new.yaml").expect(5);
     assert!(said.out.contains("API server of sued-1: 2 new"), "{}", said.all());
-    cli.run(&["--context", "anna", "get", "workloads", "melderegister"]).expect(1);
+    cli.call(&["--context", "anna", "get", "workloads", "melderegister"]).expect(1);
 
     let said = plan("dora", "register.yaml").expect(1);
-    assert!(said.talk.contains("softwarebetreiber"), "{}", said.all());
+    assert!(said.err.contains("softwarebetreiber"), "{}", said.all());
 }
 
 fn check_permissions(cli: &UserCli) {
     for context in ["bert", "bert-at-nord", "anna-at-sued"] {
-        let said = cli.run(&["--context", context, "logs", "register"]).expect(0);
+        let said = cli.call(&["--context", context, "logs", "register"]).expect(0);
         assert!(said.out.contains(LINE), "{context}: {}", said.all());
     }
 
     // Auditors may read the cluster's events, but not the logs of the customer's containers.
-    cli.run(&["--context", "clara", "events", "register"]).expect(0);
-    let said = cli.run(&["--lang", "de", "--context", "clara", "logs", "register"]).expect(1);
+    cli.call(&["--context", "clara", "events", "register"]).expect(0);
+    let said = cli.call(&["--lang", "de", "--context", "clara", "logs", "register"]).expect(1);
     let words = "Rolle softwarebetreiber in der Organisation dataport oder ein Benutzer mit der Rolle plattformbetreiber für den Standort sued";
-    assert!(said.out.is_empty() && said.talk.contains(words), "{}", said.all());
+    assert!(said.out.is_empty() && said.err.contains(words), "{}", said.all());
     for noun in ["logs", "events"] {
-        let said = cli.run(&["--lang", "en", "--context", "dora", noun, "register"]).expect(1);
-        assert!(said.out.is_empty() && said.talk.contains("user dataport.dora"), "{}", said.all());
+        let said = cli.call(&["--lang", "en", "--context", "dora", noun, "register"]).expect(1);
+        assert!(said.out.is_empty() && said.err.contains("user dataport.dora"), "{}", said.all());
     }
 
     // The node of sued rejected the request, not the node that received it.
-    let log = |site: &str| std::fs::read_to_string(cli.path(&format!("{site}.log"))).unwrap();
+    let log = |site: &str| std::fs::read_to_string(cli.path(&format!("{site}/log"))).unwrap();
     assert!(
         log("sued").contains("rejected a user's request about a workload")
             && !log("nord").contains("rejected a user's request about a workload")
@@ -382,24 +256,20 @@ fn check_permissions(cli: &UserCli) {
 /// `logs --follow` includes pods that start later, and prints no line twice.
 fn check_following(cli: &UserCli) {
     let followed = cli.path("followed");
-    let running = Running::start(
-        cli.with_passphrase(&["--context", "anna", "logs", "register", "-f"]),
-        &followed,
-    );
-    let watched = Running::start(
-        cli.with_passphrase(&["--context", "anna", "events", "register", "-w"]),
-        &cli.path("watched"),
-    );
+    let running = cli.spawn(&["--context", "anna", "logs", "register", "-f"], &followed).unwrap();
+    let watched = cli
+        .spawn(&["--context", "anna", "events", "register", "-w"], &cli.path("watched"))
+        .unwrap();
 
     let first = format!("sued-1 web-1/simulated: {LINE}\n");
     let read = |path: &Path| std::fs::read_to_string(path).unwrap_or_default();
-    until("the first line did not arrive", || read(&followed).contains(&first));
+    until_true("the first line did not arrive", || read(&followed).contains(&first));
 
     apply(cli, 2);
-    until("the line of the second pod did not arrive", || {
+    until_true("the line of the second pod did not arrive", || {
         read(&followed).contains(&format!("sued-1 web-2/simulated: {LINE}\n"))
     });
-    until("the event of the second pod did not arrive", || {
+    until_true("the event of the second pod did not arrive", || {
         read(&cli.path("watched")).contains("Pod/web-2")
     });
 

@@ -1,9 +1,7 @@
 //! Reads manifests as kubectl and helm do, and rejects wrong ones before anything is signed.
 
 use serde_json::{Value, json};
-use verbund_kit::helm;
-
-use crate::cli::{Said, UserCli};
+use verbund_kit::{Said, UserCli, helm};
 
 struct Scene {
     cli: UserCli,
@@ -11,7 +9,7 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
-        Self { cli: UserCli::new() }
+        Self { cli: UserCli::temporary().unwrap() }
     }
 
     /// Renders a workload with these manifests.
@@ -21,7 +19,7 @@ impl Scene {
              {zone: internal, schutzbedarf: normal, confidentiality: internal, stage: production, amounts: {cpuMillis: 100}}\n  \
              mode: {parallel: {copies: 1}}\n  stopBudget: 2000\n  failover: automatic\n  manifestFiles: [manifests]\n";
         std::fs::write(self.cli.path("amt.yaml"), document).unwrap();
-        self.cli.run(&[
+        self.cli.call(&[
             "--lang",
             "en",
             "workload",
@@ -44,9 +42,9 @@ impl Scene {
     fn refused(&self, manifests: &str, parts: &[&str]) {
         let said = self.render(manifests.as_bytes()).expect(1);
         for part in parts {
-            assert!(said.talk.contains(part), "\"{part}\" is missing: {}", said.all());
+            assert!(said.err.contains(part), "\"{part}\" is missing: {}", said.all());
         }
-        assert!(!said.talk.contains("Option"), "{}", said.all());
+        assert!(!said.err.contains("Option"), "{}", said.all());
     }
 }
 
@@ -138,9 +136,9 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
     assert!(
         scene
             .cli
-            .run(&german)
+            .call(&german)
             .expect(1)
-            .talk
+            .err
             .contains("das Fachverfahren hat 293 KiB; erlaubt sind 256. Aufteilen")
     );
 }
@@ -156,10 +154,10 @@ fn apply_rejects_plain_kubernetes_manifests() {
     for command in ["apply", "plan"] {
         let said = scene
             .cli
-            .run(&["--lang", "en", command, "-f", &scene.cli.text("plain.yaml")])
+            .call(&["--lang", "en", command, "-f", &scene.cli.text("plain.yaml")])
             .expect(1);
-        assert_eq!(said.talk.matches("Kubernetes manifest").count(), 2, "{}", said.all());
-        assert!(said.talk.contains("manifestFiles"), "{}", said.all());
+        assert_eq!(said.err.matches("Kubernetes manifest").count(), 2, "{}", said.all());
+        assert!(said.err.contains("manifestFiles"), "{}", said.all());
     }
 }
 
@@ -183,8 +181,14 @@ fn charts_render_for_a_current_kubernetes_version() {
 
     // By itself, this helm renders for a very old Kubernetes release, because `go install` built
     // it.
-    let mut command =
-        scene.cli.command(&["workload", "render", "-f", &scene.cli.text("amt.yaml"), "-o", "json"]);
+    let mut command = scene.cli.bare_command(&[
+        "workload",
+        "render",
+        "-f",
+        &scene.cli.text("amt.yaml"),
+        "-o",
+        "json",
+    ]);
     let said = Said::from(command.env("VERBUND_HELM", helm().unwrap()).output().unwrap()).expect(0);
     assert!(said.out.contains("\"policy/v1\""), "{}", said.all());
 }

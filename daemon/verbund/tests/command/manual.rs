@@ -8,11 +8,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
+use verbund_kit::Process;
 use verbund_operations::documents::yaml;
 use verbund_portal::PortalConfig;
 
 use self::federation::Federation;
-use crate::cli::{Running, json};
 use crate::monitoring::promtool;
 
 /// Files that the manual tells its readers to copy.
@@ -84,7 +84,7 @@ fn check_prometheus(path: &Path, mut configuration: Value) {
 
 /// Follows the manual in one directory.
 struct Reader {
-    delivering: Option<Running>,
+    delivering: Option<Process>,
     /// The documents of the workloads that were applied, by file.
     workloads: BTreeMap<String, Value>,
     federation: Federation,
@@ -149,7 +149,7 @@ impl Reader {
         );
         scene.run(user, &command).expect(0);
         let again = scene.run(user, &format!("{command} -o json")).expect(0);
-        assert_eq!(json(&again)[0]["result"], "unchanged", "{}", again.all());
+        assert_eq!(again.json()[0]["result"], "unchanged", "{}", again.all());
 
         if document["kind"] == "Workload"
             && self.workloads.insert(file.to_owned(), document.clone()).is_none()
@@ -187,15 +187,8 @@ impl Reader {
         self.apply("template.yaml");
 
         let cli = &self.federation.scene.cli;
-        let serve = cli.with_passphrase(&[
-            "--context",
-            "anna",
-            "order",
-            "serve",
-            "-f",
-            delivery.to_str().unwrap(),
-        ]);
-        self.delivering = Some(Running::start(serve, &cli.path("delivery.log")));
+        let serve = ["--context", "anna", "order", "serve", "-f", delivery.to_str().unwrap()];
+        self.delivering = Some(cli.spawn(&serve, &cli.path("delivery.log")).unwrap());
     }
 }
 

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use super::cli::sites::{Site, found};
-use super::cli::{Running, UserCli, page, port, until};
+use verbund_kit::{UserCli, until_true};
+
+use crate::sites::{found, page, port, site_with_pki};
 
 fn repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
@@ -62,7 +63,7 @@ fn dashboard_queries_and_example_are_valid() {
         .collect();
     assert!(rules.len() > 20);
 
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let file = serde_json::json!({ "groups": [{ "name": "dashboard", "rules": rules }] });
     std::fs::write(cli.path("rules.yaml"), file.to_string()).unwrap();
     promtool(&["check", "rules", &cli.text("rules.yaml")]);
@@ -97,30 +98,25 @@ fn named(text: &str) -> BTreeSet<String> {
 
 #[test]
 fn alerts_dashboard_and_manual_use_existing_metrics() {
-    let cli = UserCli::new();
-    let site = Site::new(&cli, "nord");
-    let (metrics, agents) = (port(), port());
-    let file = cli.path("nord.yaml");
-    let listen =
-        format!("listen:\n  metrics: ['127.0.0.1:{metrics}']\n  agents: ['127.0.0.1:{agents}']\n");
-    let config = std::fs::read_to_string(&file).unwrap().replacen("listen:\n", &listen, 1);
-    std::fs::write(file, config).unwrap();
-    let _daemon = found(&cli, &site);
+    let cli = UserCli::temporary().unwrap();
+    let nord = site_with_pki(&cli, "nord");
+    let (metrics, agents) = (nord.metrics_port, nord.agents_port);
+    let _daemon = found(&cli, &nord);
 
     let (folder, agents, of_agent) = (cli.text("agent"), format!("127.0.0.1:{agents}"), port());
     let add =
         ["--context", "anna", "cluster", "add", "nord-1", "--site", "nord", "--agent-dir", &folder];
-    cli.run(&[&add[..], &["--agents", &agents]].concat()).expect(0);
+    cli.call(&[&add[..], &["--agents", &agents]].concat()).expect(0);
     let listen = format!("127.0.0.1:{of_agent}");
     let run = ["agent", "run", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
-    let _agent = Running::start(cli.with_passphrase(&run), &cli.path("agent.log"));
+    let _agent = cli.spawn(&run, &cli.path("agent.log")).unwrap();
     let works = || {
         std::net::TcpStream::connect(&listen).is_ok()
             && page(of_agent, "/metrics").contains("_working 1")
     };
-    until("the agent did not become active", works);
+    until_true("the agent did not become active", works);
     let ready = "verbund_cluster_ready{cluster=\"nord-1\",site=\"nord\"} 1";
-    until("the cluster did not become ready", || page(metrics, "/metrics").contains(ready));
+    until_true("the cluster did not become ready", || page(metrics, "/metrics").contains(ready));
 
     let (of_daemon, of_agent) = (page(metrics, "/metrics"), page(of_agent, "/metrics"));
     let heads = [heads(&of_daemon), heads(&of_agent)].concat();
@@ -166,10 +162,10 @@ fn alerts_dashboard_and_manual_use_existing_metrics() {
     );
     assert_eq!(value("verbund_backup_timestamp_seconds"), 0.0, "there is no backup yet");
     cli.until(&["--context", "anna", "backup", "create", "--out", &cli.text("backup")], |said| {
-        said.code == Some(0)
+        said.code == 0
     });
     let made = |page: String| {
         verbund_kit::metrics::value(&page, "verbund_backup_timestamp_seconds") > Some(0.0)
     };
-    until("the metrics did not show the backup", || made(page(metrics, "/metrics")));
+    until_true("the metrics did not show the backup", || made(page(metrics, "/metrics")));
 }

@@ -3,15 +3,16 @@
 
 use std::process::Command;
 
-use super::cli::sites::{Site, found, join};
-use super::cli::{UserCli, json, port};
+use verbund_kit::{Said, UserCli};
+
+use crate::sites::{found, join, port, site_with_pki};
 
 #[test]
 fn node_returns_after_moving_to_another_machine() {
-    let cli = UserCli::new();
-    let (nord, mut sued) = (Site::new(&cli, "nord"), Site::new(&cli, "sued"));
+    let cli = UserCli::temporary().unwrap();
+    let (nord, mut sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let (_at_nord, at_sued) = (found(&cli, &nord), join(&cli, &sued, "DE-BY"));
-    let nodes = json(&cli.run(&["--context", "anna", "-o", "json", "list", "nodes"]).expect(0));
+    let nodes = cli.call(&["--context", "anna", "-o", "json", "list", "nodes"]).expect(0).json();
     let of_sued = nodes["items"]
         .as_array()
         .unwrap()
@@ -23,24 +24,25 @@ fn node_returns_after_moving_to_another_machine() {
 
     let (old, new) = (cli.text("sued"), cli.text("elsewhere"));
     assert!(Command::new("cp").args(["-a", &old, &new]).status().unwrap().success());
-    std::fs::remove_dir_all(&old).unwrap();
-    let mut config = std::fs::read_to_string(cli.path("sued.yaml")).unwrap().replace(&old, &new);
-    for address in [&mut sued.peers, &mut sued.admin, &mut sued.pki, &mut sued.bundle] {
+    std::fs::remove_dir_all(sued.data_dir()).unwrap();
+    let mut config = std::fs::read_to_string(sued.config()).unwrap().replace(&old, &new);
+    for address in
+        [&mut sued.peer_port, &mut sued.admin_port, &mut sued.pki_port, &mut sued.bundle_port]
+    {
         let moved = port();
-        config = config.replace(&format!(":{address}'"), &format!(":{moved}'"));
+        config = config.replace(&format!(":{address}\""), &format!(":{moved}\""));
         *address = moved;
     }
-    std::fs::write(cli.path("sued.yaml"), config).unwrap();
-    let _moved = sued.serve(&cli);
+    std::fs::write(sued.config(), config).unwrap();
+    let _moved = sued.serve(&cli).unwrap();
 
     // Until nord knows the new addresses, the users of sued reach only nord, and register them
     // there.
-    let (peers, api) =
-        (format!("127.0.0.1:{}", sued.peers), format!("api=127.0.0.1:{}", sued.admin));
+    let (peers, api) = (sued.peer_address(), format!("api=127.0.0.1:{}", sued.admin_port));
     let update =
         ["--context", "sued", "node", "update", &node, "--address", &peers, "--address", &api];
-    cli.until(&update, |said| said.code == Some(0));
-    let is_back = |said: &super::cli::Said| {
+    cli.until(&update, |said| said.code == 0);
+    let is_back = |said: &Said| {
         let status: serde_json::Value = serde_json::from_str(&said.out).unwrap_or_default();
         let sites = status["sites"].as_array().cloned().unwrap_or_default();
         sites.iter().any(|site| {
@@ -50,10 +52,10 @@ fn node_returns_after_moving_to_another_machine() {
         })
     };
     cli.until(&["--context", "anna", "-o", "json", "status"], is_back);
-    let there = format!("127.0.0.1:{}", sued.admin);
+    let there = sued.admin_address();
     let data = format!("{new}/data");
     let key = format!("file:{}", cli.text("p-sued"));
-    cli.run(&["context", "add", "there", "--address", &there, "--data-dir", &data, "--key", &key])
+    cli.call(&["context", "add", "there", "--address", &there, "--data-dir", &data, "--key", &key])
         .expect(0);
-    cli.until(&["--context", "there", "get", "sites"], |said| said.code == Some(0));
+    cli.until(&["--context", "there", "get", "sites"], |said| said.code == 0);
 }

@@ -9,11 +9,11 @@ use std::fs;
 use serde_json::{Value, json};
 use verbund_kit::federation::COORDINATOR;
 use verbund_kit::federation::clusters::NETWORK;
-use verbund_kit::{Federation, Operator, Settings, Workload, metrics};
+use verbund_kit::{Federation, Operator, Settings, UserCli, Workload, metrics, until_true};
 use verbund_model::resource::{FenceLevel, Mode, ServedName};
 
 use self::bind::{Named, dig};
-use super::cli::{UserCli, page, port, until};
+use crate::sites::{page, port};
 
 /// Returns the address of the ingress at a site.
 fn ingress(site: usize) -> String {
@@ -119,8 +119,10 @@ async fn names_follow_a_failover_until_the_quorum_is_lost() {
             .iter()
             .all(|(port, zone)| addresses(*port, &format!("{label}.{zone}.example")) == wanted)
     };
-    until("the name did not lead to the active copy", || leads(&servers, "fach", &[2]));
-    until("the name did not lead to all ready copies", || leads(&servers, "portal", &[0, 1, 2]));
+    until_true("the name did not lead to the active copy", || leads(&servers, "fach", &[2]));
+    until_true("the name did not lead to all ready copies", || {
+        leads(&servers, "portal", &[0, 1, 2])
+    });
     for port in ports {
         assert_eq!(
             dig(port, "+tcp fach.dvc.example A").section("ANSWER"),
@@ -138,13 +140,13 @@ async fn names_follow_a_failover_until_the_quorum_is_lost() {
 
     federation.lose(2).unwrap();
     let left = &servers[..3];
-    until("the name did not follow the failover", || {
+    until_true("the name did not follow the failover", || {
         leads(left, "fach", &[0]) || leads(left, "fach", &[1])
     });
-    until("the name did not leave the lost copy", || leads(left, "portal", &[0, 1]));
+    until_true("the name did not leave the lost copy", || leads(left, "portal", &[0, 1]));
 
     federation.lose(1).unwrap();
-    until("the daemon did not answer SERVFAIL", || {
+    until_true("the daemon did not answer SERVFAIL", || {
         dig(ports[0], "fach.dvc.example A").status() == "SERVFAIL"
     });
     assert!(leads(&servers[..1], "portal", &[0, 1]), "parallel workloads need no quorum");
@@ -155,7 +157,7 @@ async fn names_follow_a_failover_until_the_quorum_is_lost() {
     assert!(counted > Some(0.0));
 
     federation.start(1).await.unwrap();
-    until("the daemon did not answer again", || {
+    until_true("the daemon did not answer again", || {
         dig(ports[0], "fach.dvc.example A").status() == "NOERROR"
     });
 }
@@ -188,30 +190,30 @@ async fn foreign_name_is_reported_until_it_is_adopted() {
         let page = page(federation.sites[0].metrics_port, "/metrics");
         metrics::value(&page, "verbund_dns_update_failures_total").unwrap()
     };
-    until("the daemon did not retry and warn", || failures() >= 3.0 && warns());
+    until_true("the daemon did not retry and warn", || failures() >= 3.0 && warns());
     assert_eq!(addresses(named.port, "fach.amt.example"), ["203.0.113.1"]);
     let log = fs::read_to_string(federation.sites[0].log()).unwrap();
     assert_eq!(log.matches("has records that this federation did not create").count(), 1, "{log}");
 
-    until("the foreign address was not a gap", || {
+    until_true("the foreign address was not a gap", || {
         has_name_check(&federation, "gap", "203.0.113.1")
     });
 
     named.edit("update add _verbund.fach.amt.example 60 TXT adopt");
-    until("the name was not adopted", || {
+    until_true("the name was not adopted", || {
         addresses(named.port, "fach.amt.example") == [ingress(1)] && !warns()
     });
     let answered = format!("answered by {}; TTL 2 s", named.address());
-    until("the answer was not shown", || has_name_check(&federation, "ready", &answered));
+    until_true("the answer was not shown", || has_name_check(&federation, "ready", &answered));
 
     operator.apply(&federation, 0, &[fach(&[])]).await.unwrap();
-    until("the name was not removed", || addresses(named.port, "fach.amt.example").is_empty());
+    until_true("the name was not removed", || addresses(named.port, "fach.amt.example").is_empty());
 }
 
 #[test]
 fn unusable_key_file_is_reported_before_the_start() {
-    let cli = UserCli::new();
-    cli.secret("tsig.key", &bind::key_text("hmac-md5", "verbund"));
+    let cli = UserCli::temporary().unwrap();
+    cli.secret("tsig.key", &bind::key_text("hmac-md5", "verbund")).unwrap();
     let config =
         format!("dataDir: {}\nlisten: {{peers: ['127.0.0.1:0'], admin: []}}\n", cli.text("data"));
     fs::write(
@@ -220,9 +222,9 @@ fn unusable_key_file_is_reported_before_the_start() {
     )
     .unwrap();
     for command in [&["check", "config"][..], &["serve"]] {
-        let said = cli.run(&[command, &["--config", &cli.text("verbund.yaml")]].concat());
+        let said = cli.call(&[command, &["--config", &cli.text("verbund.yaml")]].concat());
         assert!(
-            said.code != Some(0) && said.all().contains("needs the algorithm hmac-sha256"),
+            said.code != 0 && said.all().contains("needs the algorithm hmac-sha256"),
             "{}",
             said.all()
         );

@@ -20,9 +20,9 @@ use std::process::Command;
 use serde_json::{Value, json};
 use verbund_identity::sha256;
 use verbund_keys::KeyLabel::{Coordinator, User};
+use verbund_kit::Process;
 
 use self::transcript::Transcript;
-use crate::cli::Running;
 
 /// Creates a site's keys and configuration. Returns the addresses of its API and for its agents.
 fn site(old: &Transcript, name: &str) -> [String; 2] {
@@ -40,8 +40,8 @@ fn site(old: &Transcript, name: &str) -> [String; 2] {
     [admin, agents].map(|port| format!("127.0.0.1:{port}"))
 }
 
-fn start(old: &Transcript, command: &str, log: &str) -> Running {
-    Running::start(old.command("", "", command), &old.cli.path(log))
+fn start(old: &Transcript, command: &str, log: &str) -> Process {
+    Process::spawn(command, &mut old.command("", "", command), &old.cli.path(log)).unwrap()
 }
 
 /// Founds a federation with the site nord, the coordinator alice and the administrator anna.
@@ -60,7 +60,7 @@ fn found(old: &Transcript) -> [String; 2] {
     addresses
 }
 
-fn serve(old: &Transcript, api: &str) -> Running {
+fn serve(old: &Transcript, api: &str) -> Process {
     let running = start(old, "serve --config nord.yaml", "nord.log");
     old.exits("", &format!("context add anna --address {api} --data-dir nord --key anna"));
     old.wait("anna", "status", |status| status["role"] == "leader");
@@ -382,12 +382,12 @@ fn desk(old: &Transcript) {
         ["check --config nord.yaml", "check --pre --config nord.yaml --address 127.0.0.1:1"]
     {
         let said = old.run("anna", "json", command);
-        let checked = crate::cli::json(&said);
+        let checked = said.json();
         let codes = [("ok", 0), ("warning", 4), ("failed", 3)];
         assert!(
             codes
                 .iter()
-                .any(|(verdict, code)| checked["verdict"] == *verdict && said.code == Some(*code)),
+                .any(|(verdict, code)| checked["verdict"] == *verdict && said.code == *code),
             "{checked}"
         );
         for one in checked["checks"].as_array().unwrap() {

@@ -6,7 +6,10 @@ use std::io::Write as _;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-use crate::cli::{UserCli, digits, port, until};
+use verbund_kit::{Said, UserCli, until_true};
+
+use crate::joining::digits;
+use crate::sites::port;
 
 /// The section of the README with the commands.
 const SECTION: &str = "## Found three sites";
@@ -79,9 +82,7 @@ struct Newcomer {
 impl Newcomer {
     fn command(&self, words: &[String]) -> Command {
         let words: Vec<&str> = words[1..].iter().map(String::as_str).collect();
-        let mut command = self.cli.with_passphrase(&[&["--lang", "en"], &words[..]].concat());
-        command.current_dir(self.cli.path("."));
-        command
+        self.cli.command(&[&["--lang", "en"], &words[..]].concat())
     }
 
     fn talk(&self, name: &str) -> String {
@@ -105,8 +106,8 @@ impl Newcomer {
             .spawn()
             .unwrap();
         child.stdin.take().unwrap().write_all(typed.as_bytes()).unwrap();
-        let said: crate::cli::Said = child.wait_with_output().unwrap().into();
-        assert!(said.code == Some(0), "{words:?}: {}", said.all());
+        let said: Said = child.wait_with_output().unwrap().into();
+        assert!(said.code == 0, "{words:?}: {}", said.all());
         said.out
     }
 
@@ -124,14 +125,14 @@ impl Newcomer {
                 let file = &words[words.iter().position(|word| word == "--config").unwrap() + 1];
                 let config = std::fs::read_to_string(self.cli.path(file)).unwrap();
                 let admin = config.split("admin: [\"").nth(1).unwrap().split('"').next().unwrap();
-                until(&format!("{words:?} listens"), || {
+                until_true(&format!("{words:?} listens"), || {
                     std::net::TcpStream::connect(admin).is_ok()
                 });
             }
             Some("join") => {
                 let log = format!("{number}.join");
                 let joining = self.start(words, &log);
-                until("`join` did not ask for the invitation", || {
+                until_true("`join` did not ask for the invitation", || {
                     self.talk(&log).contains("Paste the invitation")
                 });
                 self.joining = Some((joining, log));
@@ -143,7 +144,7 @@ impl Newcomer {
             }
             Some("approve") => {
                 let (_, log) = self.joining.as_ref().unwrap();
-                until("`join` did not print the sixteen digits", || {
+                until_true("`join` did not print the sixteen digits", || {
                     digits(&self.talk(log)).is_some()
                 });
                 self.run(words, &digits(&self.talk(log)).unwrap());
@@ -158,7 +159,7 @@ impl Newcomer {
 fn readme_and_first_example_lead_to_a_running_workload() {
     let commands = commands();
     assert!(commands.iter().all(|words| words[0] == "verbund"), "{commands:?}");
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let mut newcomer =
         Newcomer { cli, running: Background(Vec::new()), joining: None, invitation: String::new() };
     for file in blocks("yaml") {
@@ -168,8 +169,8 @@ fn readme_and_first_example_lead_to_a_running_workload() {
     for (number, words) in commands.iter().enumerate() {
         newcomer.type_in(words, number);
     }
-    let said = newcomer.cli.run(&["get", "sites", "-o", "name"]).expect(0);
+    let said = newcomer.cli.call(&["get", "sites", "-o", "name"]).expect(0);
     assert_eq!(said.out.lines().count(), 3, "{}", said.all());
-    let runs = |said: &crate::cli::Said| said.out.contains("nord-1");
+    let runs = |said: &Said| said.out.contains("nord-1");
     newcomer.cli.until(&["--context", "sued", "get", "placements"], runs);
 }

@@ -1,16 +1,15 @@
 //! A site with an offline root replaces its issuing CA step by step while three sites write. No
 //! write fails.
 
-use std::sync::Arc;
+use verbund_kit::{Said, Site, UserCli, until_true};
 
-use crate::cli::load::Load;
-use crate::cli::sites::{Site, found, join};
-use crate::cli::{Said, UserCli, json, until};
+use crate::sites::{found, issuers, join, site_with_pki};
+use crate::writers::Writers;
 
 /// Returns phase and key of each CA of nord.
 fn phases(cli: &UserCli) -> Vec<(String, String)> {
     let data = cli.text("nord/data");
-    let said = cli.run(&[
+    let said = cli.call(&[
         "--context",
         "anna",
         "keys",
@@ -23,7 +22,7 @@ fn phases(cli: &UserCli) -> Vec<(String, String)> {
         "json",
     ]);
 
-    let all = json(&said.expect(0));
+    let all = said.expect(0).json();
     let one = |ca: &serde_json::Value| {
         (ca["phase"].as_str().unwrap().to_owned(), ca["key"].as_str().unwrap().to_owned())
     };
@@ -32,7 +31,7 @@ fn phases(cli: &UserCli) -> Vec<(String, String)> {
 
 fn step(cli: &UserCli, arguments: &[&str]) -> Said {
     let data = cli.text("nord/data");
-    cli.run(
+    cli.call(
         &[
             &["--lang", "en", "--context", "anna", "keys", "rotate", "ca"],
             arguments,
@@ -44,18 +43,18 @@ fn step(cli: &UserCli, arguments: &[&str]) -> Said {
 
 /// Returns the issuer of the node's certificate.
 fn issuer(site: &Site) -> String {
-    site.issuers().into_iter().next().unwrap_or_default()
+    issuers(site).into_iter().next().unwrap_or_default()
 }
 
 #[test]
 fn writes_continue_while_an_issuing_ca_is_replaced() {
-    let cli = Arc::new(UserCli::new());
-    let sites = ["nord", "sued", "west"].map(|name| Site::new(&cli, name));
+    let cli = UserCli::temporary().unwrap();
+    let sites = ["nord", "sued", "west"].map(|name| site_with_pki(&cli, name));
     let [nord, sued, west] = &sites;
     let _at_nord = found(&cli, nord);
     let _at_sued = join(&cli, sued, "DE-BY");
     let _at_west = join(&cli, west, "DE-NW");
-    let load = Load::start(&cli, &[("anna", "nord"), ("sued", "sued"), ("west", "west")]);
+    let load = Writers::start(&cli, &[("anna", "nord"), ("sued", "sued"), ("west", "west")]);
     load.wait_for_writes();
 
     // Move the root key to a safe. Its certificate is in both places.
@@ -73,7 +72,7 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
     let (request, answer) = (cli.text("renewal.csr"), cli.text("renewal.pem"));
     let before = std::fs::read(keys.join("ca.pem")).unwrap();
     step(&cli, &["renew", "--request", &request]).expect(8);
-    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
+    cli.call(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
         .expect(0);
     step(&cli, &["renew", "--certificate", &answer]).expect(0);
     assert_ne!(std::fs::read(keys.join("ca.pem")).unwrap(), before);
@@ -84,7 +83,7 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
     let (request, answer) = (cli.text("nord.csr"), cli.text("nord-new.pem"));
     step(&cli, &["prepare", "--request", &request]).expect(8);
     assert_eq!(phases(&cli).iter().filter(|(phase, _)| phase == "unannounced").count(), 1);
-    cli.run(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
+    cli.call(&["keys", "sign-ca", &request, "--out", &answer, "--data-dir", &cli.text("safe")])
         .expect(0);
     step(&cli, &["prepare", "--certificate", &answer]).expect(0);
     let announced = phases(&cli);
@@ -95,64 +94,64 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
 
     // Steps in the wrong order are rejected.
     let said = step(&cli, &["revoke", "--key", &old, "--yes"]);
-    assert_ne!(said.code, Some(0), "{}", said.all());
+    assert_ne!(said.code, 0, "{}", said.all());
     let said = step(&cli, &["taint", "--key", &new]).expect(1);
-    assert!(said.talk.contains("withdraw"), "{}", said.all());
+    assert!(said.err.contains("withdraw"), "{}", said.all());
 
     // Activate the new CA, then the old one, then the new one again.
     step(&cli, &["activate"]).expect(0);
-    until("the node did not switch to the new CA", || issuer(nord) != before);
+    until_true("the node did not switch to the new CA", || issuer(nord) != before);
     load.wait_for_writes();
     step(&cli, &["activate", "--key", &old]).expect(0);
-    until("the node did not return to the first CA", || issuer(nord) == before);
+    until_true("the node did not return to the first CA", || issuer(nord) == before);
     load.wait_for_writes();
     step(&cli, &["activate", "--key", &new]).expect(0);
-    until("the node did not switch to the new CA again", || issuer(nord) != before);
+    until_true("the node did not switch to the new CA again", || issuer(nord) != before);
     let both: Vec<String> = phases(&cli).into_iter().map(|(phase, _)| phase).collect();
     assert_eq!(both, ["issuing", "previous"], "both CAs are valid during the rotation");
     load.wait_for_writes();
 
     // Revoke is rejected before taint. After it, all sites reject the old CA, and nord deletes its
     // key.
-    assert!(step(&cli, &["revoke", "--key", &old, "--yes"]).expect(1).talk.contains("taint"));
+    assert!(step(&cli, &["revoke", "--key", &old, "--yes"]).expect(1).err.contains("taint"));
     step(&cli, &["taint"]).expect(0);
     load.wait_for_writes();
     assert!(
-        step(&cli, &["revoke"]).expect(2).talk.contains("--yes"),
+        step(&cli, &["revoke"]).expect(2).err.contains("--yes"),
         "without a terminal, the command needs --yes"
     );
     step(&cli, &["revoke", "--yes"]).expect(0);
     load.wait_for_writes();
     assert_eq!(phases(&cli), [("issuing".to_owned(), new.clone())]);
-    let said = cli.run(&["--context", "sued", "get", "sites", "nord", "-o", "json"]).expect(0);
-    assert_eq!(json(&said)["spec"]["retired"], serde_json::json!([old]), "{}", said.out);
-    until("the old key was not deleted", || {
+    let said = cli.call(&["--context", "sued", "get", "sites", "nord", "-o", "json"]).expect(0);
+    assert_eq!(said.json()["spec"]["retired"], serde_json::json!([old]), "{}", said.out);
+    until_true("the old key was not deleted", || {
         !std::fs::read_dir(&keys)
             .unwrap()
             .any(|e| e.unwrap().file_name().to_string_lossy().starts_with("ca-"))
     });
     assert_ne!(
         step(&cli, &["activate", "--key", &old]).code,
-        Some(0),
+        0,
         "a revoked CA cannot be activated again"
     );
     assert!(load.end() > 30);
 
     // Renew the node's certificate at once.
-    cli.run(&["keys", "rotate", "node", "--data-dir", &cli.text("nord/data")]).expect(0);
+    cli.call(&["keys", "rotate", "node", "--data-dir", &cli.text("nord/data")]).expect(0);
 
     // After a restart, nord still uses the new CA.
     drop(_at_nord);
-    let _again = nord.serve(&cli);
-    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == Some(0));
+    let _again = nord.serve(&cli).unwrap();
+    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == 0);
     assert_ne!(issuer(nord), before);
 }
 
 #[test]
 #[ignore = "long: make e2e WHAT=long"]
 fn node_that_was_off_during_a_rotation_returns() {
-    let cli = UserCli::new();
-    let [nord, sued, west] = &["nord", "sued", "west"].map(|name| Site::new(&cli, name));
+    let cli = UserCli::temporary().unwrap();
+    let [nord, sued, west] = &["nord", "sued", "west"].map(|name| site_with_pki(&cli, name));
     let at_nord = found(&cli, nord);
     let _others = [join(&cli, sued, "DE-BY"), join(&cli, west, "DE-NW")];
     cli.until(&["--lang", "en", "--context", "sued", "status"], |said| {
@@ -161,17 +160,16 @@ fn node_that_was_off_during_a_rotation_returns() {
     let before = issuer(nord);
 
     drop(at_nord);
-    let (address, key) =
-        (format!("127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("anna")));
+    let (address, key) = (sued.admin_address(), format!("file:{}", cli.text("anna")));
     let add = ["context", "add", "anna", "--replace", "--address", &address, "--key", &key];
-    cli.run(&[&add[..], &["--data-dir", &cli.text("sued/data")]].concat()).expect(0);
-    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == Some(0));
+    cli.call(&[&add[..], &["--data-dir", &cli.text("sued/data")]].concat()).expect(0);
+    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == 0);
     for arguments in [&["prepare"][..], &["activate"], &["taint"], &["revoke", "--yes"]] {
         step(&cli, arguments).expect(0);
     }
 
-    let _again = nord.serve(&cli);
-    until("the node did not find the new CA", || {
+    let _again = nord.serve(&cli).unwrap();
+    until_true("the node did not find the new CA", || {
         ![before.as_str(), ""].contains(&issuer(nord).as_str())
     });
     cli.until(&["--lang", "en", "--context", "sued", "status"], |said| {

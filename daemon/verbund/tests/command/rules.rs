@@ -2,8 +2,8 @@
 //! plans and pages.
 
 use serde_json::{Value, json};
+use verbund_kit::Said;
 
-use crate::cli::{Said, json};
 use crate::two_clusters::{Page, Scene, TestCluster, workload};
 
 fn rule(id: &str, applies_to: &str, expression: &str) -> Value {
@@ -18,7 +18,7 @@ fn rule_set(rules: &[Value]) -> Value {
 /// Proposes a policy and approves it. Returns what the proposal said.
 fn agree(scene: &Scene, name: &str, spec: &Value) -> Said {
     let said = scene.apply("one", "Policy", name, spec).expect(8);
-    let proposal = said.talk.split_whitespace().last().unwrap();
+    let proposal = said.err.split_whitespace().last().unwrap();
     scene.run("two", &format!("approve {proposal} --yes")).expect(0);
     said
 }
@@ -51,13 +51,13 @@ fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
         rule_set(&[rule("tag", "v1/Pod", "containers.all(c, !c.image.endsWith(':latest'))")]);
     contains(&agree(&scene, "rules", &rules), &["without a trial period: tag"]);
     scene.until("check --cluster nord-1", |said| {
-        said.code == Some(0) && said.out.contains("dvs-cluster-nord-1 is valid")
+        said.code == 0 && said.out.contains("dvs-cluster-nord-1 is valid")
     });
     assert!(!scene.run("anna", "status").out.contains("dvs-cluster"));
 
     // The report is the one that the evidence names.
     let report = scene.run("one", "check --cluster nord-1 --report json").expect(0).out;
-    let evidence = json(&scene.run("anna", "get evidence dvs-cluster-nord-1 -o json"));
+    let evidence = scene.run("anna", "get evidence dvs-cluster-nord-1 -o json").json();
     assert_eq!(
         evidence["spec"]["document"],
         verbund_identity::sha256(report.as_bytes()).to_string()
@@ -106,7 +106,7 @@ fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
     contains(&scene.run("bert", "check --cluster sued-1").expect(0), &["excepted until"]);
     scene.run("anna", &format!("plan -f {file}")).expect(0);
 
-    let oscal = json(&scene.run("one", "check --cluster sued-1 --report oscal").expect(0));
+    let oscal = scene.run("one", "check --cluster sued-1 --report oscal").expect(0).json();
     let result = &oscal["assessment-results"]["results"][0];
     assert_eq!(result["risks"][0]["status"], "deviation-approved");
     assert_eq!(result["findings"][0]["target"]["status"]["state"], "not-satisfied");
@@ -148,7 +148,7 @@ fn trial_stores_nothing_and_a_document_keeps_its_rule() {
     (exit["expression"], exit["document"]) = (Value::Null, true.into());
     let mut label = rule("label", "verbund.de/v1/Cluster", "'registry' in object.spec.labels");
     label["from"] = "2999-01-01".into();
-    let early = scene.apply("one", "Policy", "early", &rule_set(&[exit.clone()])).expect(8).talk;
+    let early = scene.apply("one", "Policy", "early", &rule_set(&[exit.clone()])).expect(8).err;
     agree(&scene, "rules", &rule_set(&[exit.clone(), label]));
     let early = early.split_whitespace().last().unwrap();
     for said in [
@@ -182,7 +182,7 @@ fn trial_stores_nothing_and_a_document_keeps_its_rule() {
         "document": "ab".repeat(32), "validUntil": "2999-01-01T00:00:00Z" });
     scene.apply("anna", "Evidence", "exit-nord", &document).expect(0);
     scene.until("check --site nord", |said| {
-        said.code == Some(0) && said.out.contains("dvs-site-nord is valid")
+        said.code == 0 && said.out.contains("dvs-site-nord is valid")
     });
 
     // A rejected document cannot be replaced under another name.
@@ -191,6 +191,6 @@ fn trial_stores_nothing_and_a_document_keeps_its_rule() {
     scene.run("anna", "check --site nord --now").expect(3);
 
     drop(agent);
-    scene.until("check --cluster nord-1 --now", |said| said.talk.contains("not connected"));
+    scene.until("check --cluster nord-1 --now", |said| said.err.contains("not connected"));
     contains(&scene.run("anna", "check --cluster nord-1").expect(4), &["Measured"]);
 }

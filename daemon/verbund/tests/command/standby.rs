@@ -3,8 +3,8 @@
 
 use serde_json::{Value, json};
 
-use crate::cli::port;
 use crate::names::bind::Named;
+use crate::sites::port;
 use crate::two_clusters::{Scene, TestCluster, workload};
 
 fn apply(scene: &Scene, spec: &Value) {

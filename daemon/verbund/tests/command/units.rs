@@ -2,19 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::cli::json;
 use crate::two_clusters::{Scene, workload};
 
 #[test]
 fn documents_are_stored_as_numbers_and_apply_explains_them() {
     let scene = Scene::new();
-    let result =
-        |spec: &Value| {
-            json(&scene.run(
-                "anna",
-                &format!("apply -f {} -o json", scene.document("Workload", "fach", spec)),
-            ))
-        };
+    let result = |spec: &Value| {
+        scene
+            .run("anna", &format!("apply -f {} -o json", scene.document("Workload", "fach", spec)))
+            .json()
+    };
 
     let (numbers, mut units) = (workload(&[]), workload(&[]));
     units["requirements"]["amounts"] = json!({ "cpu": "500m", "memory": "512Mi", "pods": 4 });
@@ -25,7 +22,7 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
     units["requirements"]["amounts"]["cpu"] = 500.into();
     let said =
         scene.run("anna", &format!("plan -f {}", scene.document("Workload", "fach", &units)));
-    assert!(said.talk.contains("write 500m"), "{}", said.all());
+    assert!(said.err.contains("write 500m"), "{}", said.all());
 
     let mut computed = workload(&[]);
     computed["requirements"].as_object_mut().unwrap().remove("amounts");
@@ -36,15 +33,15 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
     let file = scene.document("Workload", "fach", &computed);
     for verb in ["plan", "apply"] {
         let said = scene.run("anna", &format!("{verb} -f {file}"));
-        assert!(said.talk.contains("{cpu: 3, memory: 3Gi, storage: 0, pods: 3}"), "{}", said.all());
+        assert!(said.err.contains("{cpu: 3, memory: 3Gi, storage: 0, pods: 3}"), "{}", said.all());
     }
-    let stored = json(&scene.run("anna", "get workloads fach -o json").expect(0));
+    let stored = scene.run("anna", "get workloads fach -o json").expect(0).json();
     assert_eq!(stored["spec"]["requirements"]["amounts"]["cpuMillis"], 3_000);
     assert_eq!(result(&computed)[0]["result"], "unchanged");
 
     // The quota must still hold the old pods, so only written amounts can be lower.
     let cores = || {
-        let stored = json(&scene.run("anna", "get workloads fach -o json").expect(0));
+        let stored = scene.run("anna", "get workloads fach -o json").expect(0).json();
         stored["spec"]["requirements"]["amounts"]["cpuMillis"].clone()
     };
     computed["manifests"][0]["spec"]["replicas"] = 1.into();
@@ -60,9 +57,9 @@ fn documents_are_stored_as_numbers_and_apply_explains_them() {
     std::fs::write(scene.cli.path("entry.yaml"), entry).unwrap();
     let said = scene.run("anna", &format!("apply -f {}", scene.cli.text("entry.yaml"))).expect(0);
     assert!(
-        said.talk.contains("spec.document.version is stored as 1.1, not as 1.10"),
+        said.err.contains("spec.document.version is stored as 1.1, not as 1.10"),
         "{}",
         said.all()
     );
-    assert!(!said.talk.contains("spec.document.land"), "{}", said.all());
+    assert!(!said.err.contains("spec.document.land"), "{}", said.all());
 }

@@ -2,67 +2,35 @@
 //! stays until the owner of the workload deletes it.
 
 use serde_json::Value;
+use verbund_kit::{Process, Said, Site, UserCli};
 
-use crate::cli::{Running, Said, UserCli, json};
-use crate::logs::Site;
+use crate::sites::new_site;
 
 /// Founds a federation with one site. Its administrator anna also runs the clusters and the
 /// software on them.
-pub fn federation(cli: &UserCli) -> (Site, Running) {
-    let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
-    let nord = Site::new(cli, "nord");
-    let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
+pub fn federation(cli: &UserCli) -> (Site, Process) {
+    let (coordinator, anna) =
+        (cli.new_key("coordinator", "c1").unwrap(), cli.new_key("user", "anna").unwrap());
+    let nord = new_site(cli, "nord");
+    nord.found(cli, ("anna", anna.as_str()), &[coordinator], 1, &["--timings", "quick"]).unwrap();
 
-    let mut found = vec![
-        "found",
-        "--name",
-        "dvc",
-        "--threshold",
-        "1",
-        "--organisation",
-        "dataport",
-        "--site",
-        "nord",
-    ];
-    found.extend(["--timings", "quick"]);
-    found.extend([
-        "--role",
-        "koordinierungsstelle",
-        "--role",
-        "plattformbetreiber",
-        "--role",
-        "softwarebetreiber",
-    ]);
-    found.extend([
-        "--land",
-        "DE-SH",
-        "--administrator",
-        "anna",
-        "--administrator-key",
-        &anna,
-        "--address",
-        &peers,
-    ]);
-    found.extend(["--coordinator", &coordinator, "--data-dir", &data]);
-    cli.run(&found).expect(0);
-
-    let running = nord.serve(cli);
-    nord.context(cli, "anna", "anna");
-    cli.until(&["status"], |said| matches!(said.code, Some(0 | 4)));
+    let running = nord.serve(cli).unwrap();
+    nord.add_context(cli, "anna", "anna").unwrap();
+    cli.until(&["status"], |said| matches!(said.code, 0 | 4));
     for role in ["plattformbetreiber", "softwarebetreiber"] {
-        cli.run(&["role", "bind", "anna", role, "--org", "dataport"]).expect(0);
+        cli.call(&["role", "bind", "anna", role, "--org", "dataport"]).expect(0);
     }
 
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: nord}\nspec:\n  facts: {coordinates: \
                  {latitude: 54.3, longitude: 10.1}, country: DE, operator: public, fallback: true}\n";
     std::fs::write(cli.path("facts.yaml"), facts).unwrap();
-    cli.run(&["apply", "-f", &cli.text("facts.yaml")]).expect(0);
+    cli.call(&["apply", "-f", &cli.text("facts.yaml")]).expect(0);
     (nord, running)
 }
 
-pub fn cluster(cli: &UserCli, site: &Site, name: &str) -> Running {
-    let (folder, agents) = (cli.text(name), format!("127.0.0.1:{}", site.agents));
-    cli.run(&[
+pub fn cluster(cli: &UserCli, site: &Site, name: &str) -> Process {
+    let (folder, agents) = (cli.text(name), site.agents_address());
+    cli.call(&[
         "cluster",
         "add",
         name,
@@ -75,7 +43,7 @@ pub fn cluster(cli: &UserCli, site: &Site, name: &str) -> Running {
     ])
     .expect(0);
     let run = ["agent", "run", "--data-dir", &folder, "--simulated"];
-    Running::start(cli.with_passphrase(&run), &cli.path(&format!("{name}.log")))
+    cli.spawn(&run, &cli.path(&format!("{name}.log"))).unwrap()
 }
 
 fn document(cli: &UserCli) -> String {
@@ -98,49 +66,49 @@ fn document(cli: &UserCli) -> String {
 
 /// Returns the workload's data on a cluster, as the agent reports it.
 fn data_at(cli: &UserCli, cluster: &str) -> Value {
-    let shown = json(&cli.run(&["-o", "json", "workload", "show", "register"]).expect(0));
+    let shown = cli.call(&["-o", "json", "workload", "show", "register"]).expect(0).json();
     let all = shown["data"].as_array().unwrap_or_else(|| panic!("{shown}")).clone();
     all.into_iter().find(|copy| copy["cluster"] == cluster).unwrap_or_else(|| panic!("{shown}"))
 }
 
 #[test]
 fn moving_to_empty_volumes_needs_consent() {
-    let cli = UserCli::new();
+    let cli = UserCli::temporary().unwrap();
     let (nord, _daemon) = federation(&cli);
     let _agents = [cluster(&cli, &nord, "nord-1"), cluster(&cli, &nord, "nord-2")];
     let file = document(&cli);
     let ready = |said: &Said| said.out.matches("\"measured\"").count() == 2;
     cli.until(&["-o", "json", "list", "clusters"], ready);
     for command in ["plan", "apply"] {
-        let said = cli.run(&["--lang", "en", command, "-f", &file]);
+        let said = cli.call(&["--lang", "en", command, "-f", &file]);
         assert!(
-            said.talk.contains("PersistentVolumeClaim data") && said.talk.contains("disposable"),
+            said.err.contains("PersistentVolumeClaim data") && said.err.contains("disposable"),
             "{}",
             said.all()
         );
     }
     assert_eq!(
-        json(&cli.run(&["-o", "json", "get", "workloads", "register"]).expect(0))["spec"]["failover"],
+        cli.call(&["-o", "json", "get", "workloads", "register"]).expect(0).json()["spec"]["failover"],
         "ask"
     );
     let placed = ["-o", "json", "get", "placements", "register"];
-    let placed = json(&cli.until(&placed, |said| said.out.contains("\"ready\"")));
+    let placed = cli.until(&placed, |said| said.out.contains("\"ready\"")).json();
     let home = placed["status"]["copies"][0]["cluster"].as_str().unwrap().to_owned();
     let other = if home == "nord-1" { "nord-2" } else { "nord-1" };
     let stays = "not copied to other sites";
     for command in [&["status"][..], &["why", "register"], &["workload", "show", "register"]] {
-        let said = cli.run(&[&["--lang", "en"], command].concat());
+        let said = cli.call(&[&["--lang", "en"], command].concat());
         assert!(said.out.contains(stays), "{command:?}: {}", said.all());
     }
 
     let relocate = ["--lang", "en", "relocate", "register", "--to", other, "--yes"];
-    let said = cli.run(&relocate).expect(2);
+    let said = cli.call(&relocate).expect(2);
     assert!(
-        said.talk.contains("--accept empty-volumes")
-            && said.talk.contains(&format!("On {other} the volumes start empty"))
+        said.err.contains("--accept empty-volumes")
+            && said.err.contains(&format!("On {other} the volumes start empty"))
     );
-    assert!(!said.talk.contains("No data is lost"), "{}", said.all());
-    cli.run(&[&relocate[..], &["--start-empty"]].concat()).expect(0);
+    assert!(!said.err.contains("No data is lost"), "{}", said.all());
+    cli.call(&[&relocate[..], &["--start-empty"]].concat()).expect(0);
 
     let left = data_at(&cli, &home);
     assert_eq!(
@@ -150,18 +118,18 @@ fn moving_to_empty_volumes_needs_consent() {
     );
     assert_eq!(data_at(&cli, other)["role"], "active");
     let said = cli
-        .run(&["--lang", "en", "workload", "clear", "register", "--cluster", other, "--yes"])
+        .call(&["--lang", "en", "workload", "clear", "register", "--cluster", other, "--yes"])
         .expect(1);
-    assert!(said.talk.contains("has a copy on"), "{}", said.all());
-    cli.run(&["workload", "clear", "register", "--cluster", &home]).expect(2);
+    assert!(said.err.contains("has a copy on"), "{}", said.all());
+    cli.call(&["workload", "clear", "register", "--cluster", &home]).expect(2);
     assert_ne!(
         data_at(&cli, &home)["found"],
         Value::Array(Vec::new()),
         "without consent, the data stays"
     );
-    cli.run(&["workload", "clear", "register", "--cluster", &home, "--yes"]).expect(0);
+    cli.call(&["workload", "clear", "register", "--cluster", &home, "--yes"]).expect(0);
     assert_eq!(data_at(&cli, &home)["found"], Value::Array(Vec::new()));
-    let log = std::fs::read_to_string(cli.path("nord.log")).unwrap();
+    let log = std::fs::read_to_string(cli.path("nord/log")).unwrap();
     assert!(
         log.contains("requested removal") && log.contains("user dataport.anna"),
         "the log names the user"

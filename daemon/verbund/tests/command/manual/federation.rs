@@ -3,9 +3,9 @@
 
 use serde_json::Value;
 use verbund_agent_core::ObjectKey;
+use verbund_kit::{Process, Said};
 use verbund_model::resource::Postgres;
 
-use crate::cli::{Running, Said, json};
 use crate::two_clusters::{RunningAgent, Scene, TestCluster};
 
 /// The kinds of CloudNativePG and its plugin for backups.
@@ -28,7 +28,7 @@ const SETUP: [(&str, &str); 7] = [
 
 pub struct Federation {
     _agents: [RunningAgent; 3],
-    _mitte: Running,
+    _mitte: Process,
     pub scene: Scene,
 }
 
@@ -56,14 +56,14 @@ impl Federation {
     }
 
     pub fn get(&self, kind: &str, name: &str) -> Value {
-        json(&self.scene.run("anna", &format!("get {kind} {name} -o json")).expect(0))
+        self.scene.run("anna", &format!("get {kind} {name} -o json")).expect(0).json()
     }
 
     /// Seals a value for each secret that a workload's document names.
     pub fn seal_secrets(&self, document: &Value) {
         let (workload, file) =
             (document["metadata"]["name"].as_str().unwrap(), self.scene.cli.text("value"));
-        self.scene.cli.secret("value", "example");
+        self.scene.cli.secret("value", "example").unwrap();
 
         for secret in
             document["spec"]["secrets"].as_array().into_iter().flatten().filter_map(Value::as_str)

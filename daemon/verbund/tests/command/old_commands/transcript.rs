@@ -10,9 +10,10 @@ use serde_json::{Map, Value};
 use time::OffsetDateTime;
 use verbund_identity::TrustDomain;
 use verbund_keys::{InitOptions, KdfParameters, KeyFile, KeyLabel, Passphrase, SiteKeys};
+use verbund_kit::{Said, UserCli, until_true};
 
 use super::recording;
-use crate::cli::{Said, UserCli, json, port, until};
+use crate::sites::port;
 
 /// The releases that have recordings, oldest first.
 const RELEASES: [&str; 2] = ["0.2", "0.3"];
@@ -67,7 +68,10 @@ impl Transcript {
         let program = std::env::var_os("VERBUND_PROGRAM");
         assert!(program.is_some() || recorded().is_none(), "VERBUND_RECORD needs VERBUND_PROGRAM");
 
-        let cli = program.map_or_else(UserCli::new, |program| UserCli::of(program.into()));
+        let mut cli = UserCli::temporary().unwrap();
+        if let Some(program) = program {
+            cli = cli.with_binary(program.into());
+        }
         Self { cli, name: name.to_owned(), entries: Mutex::default(), ports: Mutex::default() }
     }
 
@@ -118,13 +122,13 @@ impl Transcript {
         let mut words: Vec<&str> = command.split_whitespace().collect();
         // The recordings are from a federation of an earlier release, which keeps these timings.
         if words.first() == Some(&"found")
-            && self.cli.run(&["found", "--help"]).out.contains("--timings")
+            && self.cli.call(&["found", "--help"]).out.contains("--timings")
         {
             words.extend(["--timings", "quick"]);
         }
         let mut command =
-            self.cli.with_passphrase(&[&["--lang", "en"], &context[..], &format, &words].concat());
-        command.current_dir(self.cli.path("")).env("TZ", "UTC");
+            self.cli.command(&[&["--lang", "en"], &context[..], &format, &words].concat());
+        command.env("TZ", "UTC");
         command
     }
 
@@ -174,7 +178,7 @@ impl Transcript {
     /// Records the first change that a watching command prints.
     pub fn watch(&self, context: &str, command: &str) {
         let out = self.first_line(context, "json", command);
-        let said = Said { code: Some(0), out, talk: String::new() };
+        let said = Said { code: 0, out, err: String::new() };
         self.note(context, command, &said, [("first", self.data(&said))]);
     }
 
@@ -192,7 +196,7 @@ impl Transcript {
 
     /// Repeats a command until its data is as wanted. Records nothing.
     pub fn wait(&self, context: &str, command: &str, wanted: impl Fn(&Value) -> bool) {
-        until(command, || {
+        until_true(command, || {
             let said = self.run(context, "json", command);
             serde_json::from_str(&said.out).is_ok_and(|data| wanted(&data))
         });
@@ -202,7 +206,7 @@ impl Transcript {
     pub fn name(&self, kind: &str, pointer: &str, value: impl Into<Value>) -> String {
         let (said, value) =
             (self.run("alice", "json", &format!("list {kind}")).expect(0), value.into());
-        let all = json(&said)["items"].as_array().unwrap().clone();
+        let all = said.json()["items"].as_array().unwrap().clone();
         let found = all.iter().find(|one| one.pointer(pointer) == Some(&value));
         found.unwrap_or_else(|| panic!("{}", said.all()))["metadata"]["name"]
             .as_str()
@@ -253,9 +257,9 @@ impl Transcript {
         let mut entry: Map<String, Value> =
             parts.map(|(name, value)| (name.to_owned(), value)).collect();
 
-        if said.code != Some(0) {
+        if said.code != 0 {
             // Cargo shows this if the test fails.
-            println!("{context}: {command} ended with {:?}: {}", said.code, said.talk.trim());
+            println!("{context}: {command} ended with {}: {}", said.code, said.err.trim());
             entry.insert("exit".to_owned(), said.code.into());
         }
 

@@ -16,15 +16,15 @@ use verbund_agent::{
     SystemClock, answer_questions,
 };
 use verbund_keys::{Asking, PassphraseSource};
+use verbund_kit::{Process, Said, UserCli};
 use verbund_tls::Dialer;
 
 pub use self::driver::TestCluster;
 pub use self::page::Page;
-use crate::cli::{Running, Said, UserCli};
-use crate::logs::{Site, two_sites};
+use crate::sites::{admit, new_site, two_sites};
 
 pub struct Scene {
-    _daemons: [Running; 2],
+    _daemons: [Process; 2],
     pub cli: UserCli,
 }
 
@@ -44,7 +44,7 @@ impl Scene {
     /// Registers the clusters `nord-1` and `sued-1`. anna runs nord and the workloads, and bert
     /// runs sued.
     pub fn new() -> Self {
-        let cli = UserCli::new();
+        let cli = UserCli::temporary().unwrap();
         let (sites, daemons) = two_sites(&cli);
         let scene = Self { _daemons: daemons, cli };
 
@@ -57,9 +57,9 @@ impl Scene {
                 .expect(0);
             let coordinates = json!({ "latitude": latitude, "longitude": 10.1 });
             let facts = json!({ "coordinates": coordinates, "country": "DE", "operator": "public", "fallback": true });
-            scene.apply(user, "Site", site.name, &json!({ "facts": facts })).expect(0);
+            scene.apply(user, "Site", &site.name, &json!({ "facts": facts })).expect(0);
 
-            let (name, port) = (site.name, site.agents);
+            let (name, port) = (&site.name, site.agents_port);
             let folder = scene.cli.text(&format!("{name}-1"));
             scene
                 .run(
@@ -73,41 +73,22 @@ impl Scene {
 
     /// Admits mitte as a second site of dataport, and registers its cluster. Returns the running
     /// daemon.
-    pub fn add_mitte(&self) -> Running {
-        let (cli, site) = (&self.cli, Site::new(&self.cli, "mitte"));
-        let (invitation, data) = (cli.text("mitte.invitation"), cli.text("mitte/data"));
-        self.run("one", &format!("invite mitte --org dataport --out {invitation}")).expect(0);
-        cli.run(&["init", "--site", "mitte", "--federation", "dvc", "--data-dir", &data]).expect(0);
+    pub fn add_mitte(&self) -> Process {
+        let (cli, site) = (&self.cli, new_site(&self.cli, "mitte"));
+        site.init(cli, &[]).unwrap();
+        let data = ["--data-dir", &cli.text("mitte/data")];
+        let daemon = admit(cli, &site, "dataport", "DE-HE", &data, &["one", "two"]);
 
-        let peers = format!("127.0.0.1:{}", site.peers);
-        let join =
-            ["join", &invitation, "--data-dir", &data, "--land", "DE-HE", "--address", &peers];
-        let mut joining = Running::start(cli.with_passphrase(&join), &cli.path("mitte-join.log"));
-        let admissions = crate::cli::json(
-            &self.until("get admissions -o json", |said| said.out.contains("\"mitte\"")),
-        );
-        let admission = admissions["items"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .find(|one| one["spec"]["request"]["site"] == "mitte");
-        let hash = admission.unwrap()["metadata"]["name"].as_str().unwrap();
-        for (coordinator, code) in [("one", 8), ("two", 0)] {
-            self.run(coordinator, &format!("site approve mitte --hash {hash} --yes")).expect(code);
-        }
-        assert_eq!(joining.ended(), Some(0));
-
-        let daemon = site.serve(cli);
         let place = "--site mitte --coordinates 50.1,8.7 --fallback --network landesnetz";
         let agent =
-            format!("--agent-dir {} --agents 127.0.0.1:{}", cli.text("mitte-1"), site.agents);
+            format!("--agent-dir {} --agents 127.0.0.1:{}", cli.text("mitte-1"), site.agents_port);
         self.run("anna", &format!("cluster add mitte-1 {place} {agent}")).expect(0);
         daemon
     }
 
     /// Runs a command in English. Its words have no spaces.
     pub fn run(&self, context: &str, command: &str) -> Said {
-        self.cli.run(&words(context, command))
+        self.cli.call(&words(context, command))
     }
 
     /// Repeats a command of anna until its output meets the condition.
@@ -136,10 +117,8 @@ impl Scene {
             let text = check["text"]["en"].as_str().unwrap();
             check["subject"] == subject && check["state"] == state && text.contains(part)
         };
-        let has_it = |said: &Said| {
-            crate::cli::json(said)["checks"].as_array().unwrap().iter().any(is_wanted)
-        };
-        self.until("describe standby fach -o json", |said| said.code == Some(code) && has_it(said));
+        let has_it = |said: &Said| said.json()["checks"].as_array().unwrap().iter().any(is_wanted);
+        self.until("describe standby fach -o json", |said| said.code == code && has_it(said));
     }
 
     /// Returns the line of `status` about the standby of `fach`.

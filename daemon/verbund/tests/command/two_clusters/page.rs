@@ -3,13 +3,15 @@
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 
-use crate::cli::{Running, UserCli, port, until};
+use verbund_kit::{Process, UserCli, until_true};
+
+use crate::sites::port;
 
 pub struct Page {
     port: u16,
     /// The header lines of an admitted browser.
     head: String,
-    _process: Running,
+    _process: Process,
 }
 
 impl Page {
@@ -25,7 +27,7 @@ impl Page {
             "--port",
             &port.to_string(),
         ];
-        let process = Running::start(cli.with_passphrase(&arguments), &log);
+        let process = cli.spawn(&arguments, &log).unwrap();
 
         let address = || {
             let text = std::fs::read_to_string(&log).unwrap();
@@ -35,7 +37,7 @@ impl Page {
                 .find(|word| word.contains("/open/"))
                 .map(str::to_owned)
         };
-        until("the page did not start", || address().is_some());
+        until_true("the page did not start", || address().is_some());
         let address = address().unwrap();
 
         let (host, ticket) = address.trim_start_matches("http://").split_once('/').unwrap();
@@ -75,7 +77,7 @@ impl Page {
     /// Waits until a page contains a text.
     #[track_caller]
     pub fn shows(&self, path: &str, text: &str) {
-        until(&format!("{path} did not show {text:?}"), || {
+        until_true(&format!("{path} did not show {text:?}"), || {
             self.send(&format!("GET {path}"), "").contains(text)
         });
     }

@@ -1,22 +1,23 @@
-//! Continuous writes at several sites.
+//! Continuous writes at several sites. Unlike the kit's `Traffic`, they use the command line, with
+//! the pins and certificates of its contexts.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
-use super::UserCli;
+use verbund_kit::{UserCli, until_true};
 
-/// Threads that write until [`Load::end`].
-pub struct Load {
+/// Threads that write until [`Writers::end`].
+pub struct Writers {
     stop: Arc<AtomicBool>,
     written: Arc<AtomicUsize>,
     failed: Arc<Mutex<Vec<String>>>,
     threads: Vec<std::thread::JoinHandle<()>>,
 }
 
-impl Load {
+impl Writers {
     /// Starts one thread for each pair of context and site. Each thread changes its site
     /// repeatedly.
-    pub fn start(cli: &Arc<UserCli>, sites: &[(&'static str, &'static str)]) -> Self {
+    pub fn start(cli: &UserCli, sites: &[(&'static str, &'static str)]) -> Self {
         let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
         let failed = Arc::new(Mutex::new(Vec::new()));
 
@@ -29,8 +30,8 @@ impl Load {
                 while !stop.load(Ordering::Relaxed) {
                     let land = lands.next().unwrap();
                     let said =
-                        cli.run(&["--context", context, "site", "update", site, "--land", land]);
-                    if said.code == Some(0) {
+                        cli.call(&["--context", context, "site", "update", site, "--land", land]);
+                    if said.code == 0 {
                         written.fetch_add(1, Ordering::Relaxed);
                     } else {
                         failed.lock().unwrap().push(format!("{context}: {}", said.all()));
@@ -47,12 +48,10 @@ impl Load {
     #[track_caller]
     pub fn wait_for_writes(&self) {
         let before = self.written.load(Ordering::Relaxed);
-        let begun = std::time::Instant::now();
-        while self.written.load(Ordering::Relaxed) < before + 6 {
+        until_true("the writes did not continue", || {
             self.check();
-            assert!(begun.elapsed().as_secs() < 90, "the writes have stopped");
-            std::thread::sleep(std::time::Duration::from_millis(50));
-        }
+            self.written.load(Ordering::Relaxed) >= before + 6
+        });
     }
 
     #[track_caller]
