@@ -16,7 +16,7 @@ use super::recording;
 use crate::sites::port;
 
 /// The releases that have recordings, oldest first.
-const RELEASES: [&str; 2] = ["0.2", "0.3"];
+const RELEASES: [&str; 3] = ["0.2", "0.3", "0.4"];
 
 /// Fields whose values depend on the clock, the machine, the program's version, or the number of
 /// entries in the log.
