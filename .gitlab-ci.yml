@@ -7,6 +7,12 @@ workflow:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     - if: $CI_COMMIT_TAG
 
+variables:
+  # The tests of updates build earlier releases from the history.
+  GIT_DEPTH: "0"
+  # The scheduled jobs build in the clone, and keep their results.
+  GIT_CLEAN_FLAGS: -ffdx --exclude=/target
+
 default:
   tags: [verbund]
 
@@ -27,11 +33,20 @@ advisories:
   script:
     - make advisories
 
-# The tests that `make test` leaves out run on the same schedule, and for each release.
+# The longest tests of the crates run on the same schedule, and for each release. Only these jobs build the newest Kubernetes.
 long:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
   resource_group: check
   timeout: 3h
   script:
-    - make e2e WHAT=long
+    - make --keep-going test-cluster test-long KUBERNETES=newest
+
+# The short forms of all end-to-end suites, one after the other.
+suites:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  resource_group: check
+  timeout: 5h
+  script:
+    - make --keep-going e2e WHAT=all SHORT=1 KUBERNETES=newest

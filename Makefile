@@ -1,12 +1,13 @@
-# Two commands for a new machine: make demo, make test. Both install missing packages.
-export CARGO_TARGET_DIR ?= $(HOME)/.cache/verbund/target
+# Two commands for a new machine: make demo, make test. Each target installs the packages that it runs, if they are missing.
+export CARGO_TARGET_DIR ?= $(CURDIR)/target
 # The allocator must know the largest page size of the kernels that it runs on. On arm64, some have pages of 64 KiB.
 ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
-.PHONY: test check advisories chaos chaos-controls chaos-data chaos-application soak screenshots deb image job-image chart sbom
+.PHONY: help build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
+.PHONY: test test-system test-cluster check advisories chaos chaos-controls chaos-data chaos-application soak screenshots
+.PHONY: system-programs deb image job-image chart sbom
 
 define help
 Try
@@ -15,9 +16,11 @@ Try
   make testbed          start SITES=2 sites with real clusters (root); POSTGRES=1 adds CloudNativePG; make testbed-down stops them
 
 Test
-  make test             run the tests of all crates, except the longest
-  make check            run what CI runs: format, lints, versions, dependencies, purity, tests, chaos, demo
-  make e2e WHAT=...     run one of the long tests; without WHAT, list them
+  make test             run the quick tests, as any user; ONLY='TEXT ...' selects by name, also in the next two
+  make test-system      run the other tests with real daemons, and those with Chromium, BIND, SoftHSM, rsync, Helm or a registry
+  make test-cluster     run the tests that need Kubernetes or root; KUBERNETES=newest builds the newest version with Go
+  make check            run what CI runs: format, lints, the three tiers of tests, chaos, demo (root)
+  make e2e WHAT=...     run end-to-end suites; SHORT=1 runs their short forms; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
   make chaos-controls   check that make chaos finds nine bugs that are put in on purpose (root)
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
@@ -30,7 +33,7 @@ Measure
   make screenshots      save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT or MANUAL=1 selects
 
 Build and release
-  make build            build the binary for the demo, at $(CARGO_TARGET_DIR)/debug/verbund
+  make build            build the binary for the demo, at $(debug)/verbund
   make dist             build the release binary, at $(CARGO_TARGET_DIR)/dist/verbund; takes longer
   make install          install the release binary in PREFIX=/usr/local, with sudo if necessary
   make deb              build the Debian package and its SBOM; prints the package's path
@@ -43,8 +46,8 @@ endef
 
 # Each choice NAME is the target test-NAME.
 define e2e_choices
-Choose one with make e2e WHAT=...
-  long           the tests that make test leaves out, and the links in the code's documentation (root)
+Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault and its control, in at most 10 minutes.
+  long           the longest tests of the crates, and the links in the code's documentation (root); ONLY=TEXT
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  release 0.3 loses rows in the cases of data that protect them (root)
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
@@ -52,16 +55,32 @@ Choose one with make e2e WHAT=...
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   pipeline       the example pipeline in gitlab-ci-local, with faults; moving in from Argo CD and Helm (root); ONLY=jobs,moving-in RUNS=50
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
-  update         a federation of each release in FROM='0.3 0.2' is updated site by site, with RATE=200 writes per second
+  update         a federation of each release in FROM='0.4 0.3 0.2' is updated site by site, with RATE=200 writes per second
   rules          the federation's rules beside Pod Security, cel-go, cosign, Trivy, Grype, trestle and release 0.3 (root); ONLY=clusters,images
   charts         the charts of Nextcloud and Zammad, with stand-ins for both programs; Nextcloud's moves with its files (root); ONLY=cloud
-  clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
+  clients        API clients generated for Python, Java, Go and TypeScript; PARTS=openapi-python-client
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
   sign-in        a clerk signs in at a real Keycloak, orders, changes, reports and cancels in Chromium; axe-core checks each page; KEEP=1: you do
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
-  packages       the package, the image, cargo install and the agent's chart outside this tree (root)
+  packages       the package, the image, cargo install and the agent's chart outside this tree (root); PARTS=image
 endef
 e2e_names = long data data-controls applications files fencing pipeline restarts update rules charts clients portal sign-in tools packages
+
+# The options of each short form. A suite without options is short anyway.
+short_long = ONLY='daemon_that_stays_away_counts_as_lost restart_moves_no_workload isolated_site_keeps_only_parallel_workloads'
+short_data = ONLY=link-cut,without-rule2 RUNS=1
+short_data-controls = ONLY=unsafe-role
+short_applications = APPS=dovecot ONLY=failovers,file-deleted RUNS=1
+short_fencing = RUNS=2
+short_pipeline = ONLY=broken-image
+short_restarts = TIMES=1
+short_update = FROM=0.4 RATE=50 BETWEEN=300
+short_rules = ONLY=clusters
+short_charts = ONLY=stateful-set QUIET=20
+short_clients = PARTS=openapi-python-client
+short_portal = PARTS=events
+short_tools = PARTS='linters proxies'
+short_packages = PARTS=image
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -76,7 +95,7 @@ Choose one with make bench WHAT=...
 endef
 bench_names = etcd failover exclusion page state files rules
 
-.PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(bench_names:%=bench-%)
+.PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(e2e_names:%=e2e-%) $(bench_names:%=bench-%)
 
 help:
 	@:$(info $(help))
@@ -84,47 +103,71 @@ help:
 # Returns the targets with the prefix $2 for the words in $3, or the list of choices if $3 is empty or not in the names of $1.
 chosen = $(if $(or $(if $3,,empty),$(filter-out $($1_names),$3)),$1-choices,$(addprefix $2-,$3))
 
-e2e: $(call chosen,e2e,test,$(WHAT))
+e2e: $(call chosen,e2e,e2e,$(WHAT:all=$(e2e_names)))
 bench: $(call chosen,bench,bench,$(or $(WHAT),etcd))
 
 e2e-choices bench-choices: %-choices:
 	$(info $($*_choices))
 	$(error $(if $(WHAT),unknown choice WHAT=$(WHAT),WHAT is missing))
 
-prerequisites:
-	@.ci/install/prerequisites
+$(e2e_names:%=e2e-%): e2e-%:
+	@begun=$$(date +%s) result=passed; $(MAKE) --no-print-directory test-$* $(if $(SHORT),$(short_$*)) || result=FAILED; \
+	echo "== $* $$result after $$(($$(date +%s) - begun)) s"; [ $$result = passed ]
 
-# Builds the binary for the demo and the tests. Building a small test as well selects the same features as `make test`, so that
-# dependencies are built only once.
-together = cargo build --locked --workspace --test identity
-with_e2e = $(together) --bin verbund --bin verbund-e2e
-e2e = $(CARGO_TARGET_DIR)/debug/verbund-e2e
+# Installs a C compiler, and the packages of Debian that follow it. $(full) leaves out what a short form does not run.
+need = @.ci/install/prerequisites
+full = $(if $(SHORT),,$1)
 
-build: prerequisites
-	$(together) --bin verbund
+# With --workspace, every target gets the same features of dependencies, so that nothing is built twice.
+build = cargo build --locked --workspace
+debug = $(CARGO_TARGET_DIR)/debug
+with_e2e = $(build) --bin verbund --bin verbund-e2e
+e2e = $(debug)/verbund-e2e
+
+build:
+	$(need)
+	$(build) --bin verbund
 
 # For benchmarks in which protocols and connections matter more than the processor. Builds faster than the next profile.
-release: prerequisites
-	cargo build --locked --release --package verbund
+release:
+	$(need)
+	cargo build --locked --release --package verbund --features jemalloc
 
 # The released binary, also for benchmarks. Takes several times as long.
-dist: prerequisites
-	cargo build --locked --profile dist --package verbund
-
-# Without an earlier build for the tests, use a profile that builds faster, and build only what the demo runs.
-demo_profile = $(if $(wildcard $(CARGO_TARGET_DIR)/debug/verbund),debug,demo)
+dist:
+	$(need)
+	cargo build --locked --profile dist --package verbund --features jemalloc
 
 demo:
-	@.ci/install/prerequisites demo
-	$(if $(filter debug,$(demo_profile)),$(together) --bin verbund,cargo build --locked --profile demo --package verbund --bin verbund)
-	@VERBUND=$(CARGO_TARGET_DIR)/$(demo_profile)/verbund deploy/demo/run
+	$(need) curl
+	$(build) --bin verbund
+	@VERBUND=$(debug)/verbund deploy/demo/run
 
 clean-demo:
 	@deploy/demo/run --forget
 
-# With VERBUND_WITHOUT_ROOT=1, tests that need root are skipped, with a message.
+test:
+	$(need) openssl
+	@.ci/test quick $(ONLY)
+
+system-programs: helm
+	$(need) openssl python3 python3-cryptography softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \
+	  chromium chromium-driver prometheus rsync stunnel4
+
+test-system: system-programs
+	@.ci/test system $(ONLY)
+
+test-cluster: kubernetes helm
+	$(need) openssl rsync stunnel4
+	@.ci/test cluster $(ONLY)
+
+test-long: $(call full,system-programs kubernetes)
+	$(need) openssl
+	@.ci/test long $(ONLY)
+	$(if $(ONLY),,RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --quiet)
+
 kubernetes:
-	@[ "$$VERBUND_WITHOUT_ROOT" = 1 ] || .ci/install/kubernetes
+	@.ci/install/kubernetes
 
 # Services and PostgreSQL for the testbed. Does not need root.
 postgres:
@@ -135,43 +178,52 @@ helm:
 	@.ci/install/helm
 
 test-clients: build
-	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/clients/run
+	$(need) curl python3-venv python3-cryptography $(call full,openssl default-jdk-headless maven golang-go npm)
+	@VERBUND=$(debug)/verbund chaos-tests/clients/run $(PARTS)
 
 # PARTS: client, focus, events, transfer, schemathesis; without it all of them.
 test-portal: build
-	@.ci/install/prerequisites portal
-	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/portal/run $(PARTS)
+	$(need) curl python3-venv $(call full,golang-go docker-registry)
+	@VERBUND=$(debug)/verbund chaos-tests/portal/run $(PARTS)
+
+keycloak_packages = curl default-jre-headless maven npm
 
 test-sign-in:
-	@.ci/install/prerequisites keycloak
+	$(need) chromium chromium-driver $(keycloak_packages)
 	$(with_e2e)
 	programs=$$(.ci/install/keycloak) && $(e2e) sign-in "$$programs" $(if $(KEEP),--keep)
 
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
-test-tools: prerequisites
-	@.ci/install/prerequisites tools
+test-tools:
+	$(need) curl openssl python3-venv nginx libnginx-mod-stream haproxy $(call full,testssl.sh)
 	@.ci/install/tools $(filter spire,$(PARTS))
-	$(together) --bin verbund --example certificates
-	@programs=$$(.ci/install/tools where) && $$programs/python/bin/python chaos-tests/tools $(CARGO_TARGET_DIR)/debug/verbund $$programs $(PARTS)
+	$(build) --bin verbund --example certificates
+	@programs=$$(.ci/install/tools where) && $$programs/python/bin/python chaos-tests/tools $(debug)/verbund $$programs $(PARTS)
 
-testbed: prerequisites kubernetes $(if $(POSTGRES),postgres)
-	$(together) --bin verbund-testbed
-	@$(CARGO_TARGET_DIR)/debug/verbund-testbed up --sites $(or $(SITES),2) $(if $(POSTGRES),--postgres)
+testbed: kubernetes $(if $(POSTGRES),postgres)
+	$(build) --bin verbund-testbed
+	@$(debug)/verbund-testbed up --sites $(or $(SITES),2) $(if $(POSTGRES),--postgres)
 
 testbed-down:
-	@$(CARGO_TARGET_DIR)/debug/verbund-testbed down --all
+	@$(debug)/verbund-testbed down --all
 
-demo-kubernetes: prerequisites kubernetes postgres
-	@.ci/install/prerequisites psql
+application_packages = unbound python3 openssl binutils
+
+demo-kubernetes: kubernetes postgres
+	$(need) $(application_packages) postgresql-client
 	$(with_e2e) --bin verbund-testbed --bin verbund-files
 	$(e2e) demo $(if $(ONCE),--once) $(if $(PORT),--port $(PORT))
 
+# A short form runs without the further programs for databases. So nothing enforces its NetworkPolicies.
+databases = $(call full,--programs "$$(.ci/install/databases)")
+
 .PHONY: data-programs
-data-programs: prerequisites kubernetes postgres
-	@.ci/install/databases >/dev/null
+data-programs: kubernetes postgres
+	$(need) unbound
+	@$(call full,.ci/install/databases >/dev/null)
 	$(with_e2e) --bin verbund-testbed
 
-test_data = $(e2e) data --programs "$$(.ci/install/databases)" \
+test_data = $(e2e) data $(databases) \
   $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
 
 test-data: data-programs
@@ -187,11 +239,11 @@ chaos-data: data-programs
 	$(test_data) --seeds $(seeds) --instances $(or $(INSTANCES),1)
 
 .PHONY: application-programs
-application-programs: prerequisites kubernetes postgres
-	@.ci/install/databases >/dev/null
-	$(with_e2e) --bin verbund-testbed --bin verbund-files
+application-programs: data-programs
+	$(need) $(application_packages) $(call full,patch python3-pip)
+	$(build) --bin verbund-files
 
-test_applications = $(e2e) applications --programs "$$(.ci/install/databases)" $(if $(KEEP),--keep)
+test_applications = $(e2e) applications $(databases) $(if $(KEEP),--keep)
 
 test-applications: application-programs
 	$(test_applications) $(if $(APPS),--apps $(APPS)) $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS))
@@ -199,106 +251,112 @@ test-applications: application-programs
 chaos-application: application-programs
 	$(test_applications) --apps $(or $(APP),dovecot) --seeds $(seeds)
 
-test-files: prerequisites kubernetes postgres
+test-files: kubernetes postgres
 	$(with_e2e) --bin verbund-testbed
 	programs=$$(.ci/install/files) && $(e2e) files "$$programs"
 
-test-fencing: prerequisites kubernetes
+test-fencing: kubernetes
 	$(with_e2e)
 	$(e2e) fencing --runs $(or $(RUNS),10)
 
-test-pipeline: prerequisites kubernetes helm
-	@.ci/install/prerequisites keycloak image
+test-pipeline: kubernetes helm
+	$(need) unbound git $(call full,$(keycloak_packages) docker-registry umoci python3)
 	$(with_e2e)
 	$(e2e) pipeline $(ONLY:%=--only %) $(RUNS:%=--runs %)
 
-test-restarts: prerequisites kubernetes
+test-restarts: kubernetes
 	$(with_e2e)
 	$(e2e) restarts --times $(or $(TIMES),10)
 
 # FROM may also name 0.1, from which there is no step back.
-test-update: prerequisites
+test-update:
+	$(need) git
 	$(with_e2e)
-	for release in $(or $(FROM),0.3 0.2); do \
-	  old=$$(.ci/install/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
+	for release in $(or $(FROM),0.4 0.3 0.2); do \
+	  old=$$(.ci/install/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) $(BETWEEN:%=--between %) || exit; \
 	done
 
 rule_parts = $(or $(ONLY),clusters,images,mixed)
 
-test-rules: prerequisites kubernetes
-	CEL_GO=$$(.ci/install/rule-tools)/bin/cel-go cargo test --locked --workspace --test cel defaults -- --nocapture
+test-rules: kubernetes
+	$(need) python3-venv $(call full,docker-registry git)
+	tools=$$(.ci/install/rule-tools) && CEL_GO=$$tools/bin/cel-go cargo test --locked --package verbund-rules defaults -- --nocapture
 	$(with_e2e)
-	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/install/rule-tools)" $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/install/old-release 0.3)")
+	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/install/rule-tools)" \
+	  $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/install/old-release 0.3)")
 
-test-charts: prerequisites kubernetes postgres helm
-	@.ci/install/charts
+test-charts: kubernetes helm $(call full,postgres)
+	$(need) $(call full,git unbound binutils && .ci/install/charts)
 	$(with_e2e) --bin verbund-files
 	$(e2e) charts --quiet $(or $(QUIET),300) $(ONLY:%=--only %)
 
-screenshots: prerequisites
+screenshots:
+	$(need) chromium chromium-driver
 	$(with_e2e)
 	$(e2e) screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY)) $(if $(MANUAL),--manual)
 
-test-packages: prerequisites kubernetes helm
-	@.ci/install/prerequisites deb image packages
-	$(together) --bin verbund-e2e --bin verbund-files $(if $(VERBUND),,--bin verbund)
-	@VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/debug/verbund) VERBUND_FILES=$(CARGO_TARGET_DIR)/debug/verbund-files .ci/packages
+deb_packages = debhelper python3
+image_packages = umoci rsync stunnel4 binutils python3
 
-test: prerequisites kubernetes helm
-	@.ci/test
-
-test-long: prerequisites kubernetes helm
-	@.ci/test --ignored
-	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --quiet
+# PARTS: debian, image, cargo, chart; without it all of them.
+test-packages: $(call full,kubernetes helm)
+	$(need) $(image_packages) containerd runc $(call full,$(deb_packages) lintian debootstrap systemd-container git curl)
+	$(build) --bin verbund-e2e --bin verbund-files $(if $(VERBUND),,--bin verbund)
+	@VERBUND=$(or $(VERBUND),$(debug)/verbund) VERBUND_FILES=$(debug)/verbund-files .ci/packages $(PARTS)
 
 # The saved schedules and the fixed seeds must take less than 8 minutes.
 chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
+chaos_packages = nftables iproute2 mount util-linux e2fsprogs xfsprogs bind9-dnsutils
 
 chaos:
-	@.ci/install/prerequisites chaos
-	$(together) --bin verbund --bin verbund-chaos
-	$(CARGO_TARGET_DIR)/debug/verbund-chaos $(or $(RUNS),$(chaos_runs))
+	$(need) $(chaos_packages)
+	$(build) --bin verbund --bin verbund-chaos
+	$(debug)/verbund-chaos $(or $(RUNS),$(chaos_runs))
 
 chaos-controls:
-	@.ci/install/prerequisites chaos
+	$(need) $(chaos_packages) git patch
 	@chaos-tests/chaos/controls/run $(ONLY)
 
 # Takes hours. PARTS: chaos, fuzz, tests; without it all of them.
-soak: prerequisites
+soak:
+	$(need)
 	@.ci/soak $(or $(ROUNDS),10) $(or $(MINUTES),60) $(PARTS)
 
 check:
 	.ci/run
 
 advisories:
-	@.ci/install/prerequisites check
-	cargo deny --config .deny.toml check advisories
+	linters=$$(.ci/install/linters) && $$linters/cargo-deny check --config .deny.toml advisories
 
 # Daemons run without backtraces. With them, the benchmarks would measure the backtraces.
 $(bench_names:%=bench-%): export RUST_BACKTRACE = 0
 
 bench-etcd: dist
+	$(need) python3
 	@.ci/install/kubernetes etcd
-	cargo build --locked --release --workspace --bin verbund-bench
+	cargo build --locked --release --package verbund-kit --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund .ci/bench
 
 # Timers decide these figures, so the build of the tests is fast enough.
-bench-failover: prerequisites kubernetes postgres
+bench-failover: kubernetes postgres
+	$(need) unbound
 	$(with_e2e) --bin verbund-bench
-	$(CARGO_TARGET_DIR)/debug/verbund-bench failover --runs $(or $(RUNS),5)
+	$(debug)/verbund-bench failover --runs $(or $(RUNS),5)
 	$(e2e) failover --runs $(or $(RUNS),10) --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
 
 # Also with the build of the tests. A quarter of the sites have slow links.
 bench-exclusion: SITES ?= 20
-bench-exclusion: prerequisites
-	$(together) --bin verbund --bin verbund-bench
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/debug/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench exclusion \
+bench-exclusion:
+	$(need)
+	$(build) --bin verbund --bin verbund-bench
+	@VERBUND_BIN=$(debug)/verbund $(debug)/verbund-bench exclusion \
 	  --sites $(SITES) --delayed $$(($(SITES) / 4)) --runs $(or $(RUNS),10)
 
 # rsync and stunnel do most of the work, so the build of the tests is fast enough.
-bench-files: prerequisites
-	$(together) --bin verbund-files --example passes
-	@$(CARGO_TARGET_DIR)/debug/examples/passes $(CARGO_TARGET_DIR)/debug/verbund-files $(or $(SIZE),1000) $(or $(FILES),10000 100000)
+bench-files:
+	$(need) rsync stunnel4
+	$(build) --bin verbund-files --example passes
+	@$(debug)/examples/passes $(debug)/verbund-files $(or $(SIZE),1000) $(or $(FILES),10000 100000)
 
 # The agent is the released build. That of the tests evaluates rules much more slowly.
 bench-rules: dist kubernetes
@@ -306,11 +364,11 @@ bench-rules: dist kubernetes
 	VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
 
 bench-page: dist
-	$(together) --bin verbund-bench
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench page
+	$(build) --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(debug)/verbund-bench page
 
 bench-state: release
-	cargo build --locked --release --workspace --bin verbund-bench
+	cargo build --locked --release --package verbund-kit --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench state --mib $(or $(MIB),1024)
 
 # Builds as the calling user, and uses root only if that user cannot write to the destination.
@@ -324,17 +382,17 @@ packaged = VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/dist/verbund)
 deb image job-image: $(if $(VERBUND),,dist)
 
 deb:
-	@.ci/install/prerequisites deb
+	$(need) $(deb_packages)
 	@$(packaged) deploy/debian/build $(packages)
 
 image:
-	@.ci/install/prerequisites image
+	$(need) $(image_packages)
 	@cargo build --quiet --locked --profile dist --package verbund-files
 	@guard=$$(agents/guard/static) && $(packaged) GUARD=$$guard \
 	  VERBUND_FILES=$(CARGO_TARGET_DIR)/dist/verbund-files deploy/image/build $(packages)
 
 job-image:
-	@.ci/install/prerequisites image
+	$(need) umoci busybox-static python3
 	@$(packaged) deploy/image/build --job $(packages) $(WITH)
 
 chart: helm
@@ -343,4 +401,5 @@ chart: helm
 sbom_file = $(packages)/verbund-$(shell sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml).cdx.json
 
 sbom:
+	$(need) python3
 	@.ci/sbom $(sbom_file) && echo $(sbom_file)
