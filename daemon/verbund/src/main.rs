@@ -46,9 +46,8 @@ fn main() -> ExitCode {
     // If a shell asks for completions, the program prints them and exits here.
     clap_complete::CompleteEnv::with_factory(|| cli::with_old_names(cli::command())).complete();
 
-    let mut command = cli::command();
-    let arguments = cli::rewritten(&command, arguments);
-    let matches = match command.try_get_matches_from_mut(&arguments) {
+    let cli::Parsed { command, arguments, matches } = cli::parse(&arguments);
+    let matches = match matches {
         Ok(matches) => matches,
         Err(error) => return usage(&error, &arguments),
     };
@@ -57,7 +56,7 @@ fn main() -> ExitCode {
         failure.report();
         return failure.exit().into();
     }
-    // The definition of all commands takes 3 MiB, and some of them run for months.
+    // Frees clap's memory before a daemon starts.
     drop(command);
 
     let cli = match Cli::from_arg_matches(&matches) {

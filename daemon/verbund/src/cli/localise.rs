@@ -4,6 +4,8 @@
 //! - `help_output` describes an option of every command.
 //! - `config-field-…` describe the flags of `serve`.
 
+use std::ffi::OsString;
+
 use clap::{Arg, ArgAction, Command, CommandFactory as _};
 use verbund_config::FIELDS;
 use verbund_model::resource::LAENDER;
@@ -17,7 +19,25 @@ use super::values::{deletable, org_roles, user_roles};
 /// Returns the command line with its texts.
 #[must_use]
 pub fn command() -> Command {
-    let root = with_short_options(with_settings(Cli::command()));
+    with_texts(with_settings(Cli::command()))
+}
+
+/// Like [`command`], but commands that `arguments` do not name accept nothing and have no help.
+/// That is several times as fast.
+#[must_use]
+pub fn typed_command(arguments: &[OsString]) -> Command {
+    with_texts(with_settings(Cli::command()).mut_subcommands(|command| {
+        let name = command.get_name();
+        if arguments.iter().any(|argument| argument == name) {
+            command
+        } else {
+            Command::new(name.to_owned()).subcommand_required(true)
+        }
+    }))
+}
+
+fn with_texts(root: Command) -> Command {
+    let root = with_short_options(root);
     let mut root = grouped(localise(root, "")).after_help(t!("help-after"));
     root.build();
     let root = with_usage(root).mut_subcommands(with_own_options);

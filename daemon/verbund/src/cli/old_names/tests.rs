@@ -3,6 +3,7 @@ use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::Algorithm;
 
 use super::*;
+use crate::cli::localise::typed_command;
 use crate::cli::{Cli, command};
 
 fn words(line: &str) -> Vec<OsString> {
@@ -144,4 +145,23 @@ fn completion_knows_old_names() {
             .get_arguments()
             .any(|flag| flag.get_long() == Some("start-empty"))
     );
+}
+
+#[test]
+fn typed_commands_alone_parse_like_all_commands() {
+    let renamed = RENAMED.iter().flat_map(|(old, new)| [*old, *new]);
+    let others = ["--context get status", "get sites --stale", "status get", "get --help"];
+    let (mut root, mut accepted) = (command(), 0);
+
+    for line in renamed.chain(others) {
+        let mut typed = typed_command(&words(line));
+        let arguments = rewritten(&typed, words(line));
+        // A line that the typed commands reject is parsed again with all commands.
+        let Ok(matches) = typed.try_get_matches_from_mut(arguments) else { continue };
+
+        let arguments = rewritten(&root, words(line));
+        assert_eq!(matches, root.try_get_matches_from_mut(arguments).unwrap(), "{line}");
+        accepted += 1;
+    }
+    assert!(accepted > 10, "only {accepted} lines were compared");
 }
