@@ -366,7 +366,6 @@ pub fn role(role: Role) -> String {
 }
 
 /// Returns a status without issues, for tests.
-#[cfg(any(test, feature = "testing"))]
 #[must_use]
 #[allow(clippy::unwrap_used, reason = "it is for tests alone")]
 pub fn example() -> Status {

@@ -102,6 +102,7 @@ fn await_trouble(receiver: &mut Pod, trouble: FileTrouble) -> Status {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn odd_names_and_kinds_are_copied_and_deleted() {
     let sites = Sites::new();
     let names: [&[u8]; 9] = [
@@ -147,6 +148,7 @@ fn odd_names_and_kinds_are_copied_and_deleted() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn late_file_returns_with_the_way_back() {
     let sites = Sites::new();
     write(&sites.a, "d/old", "1");
@@ -169,6 +171,7 @@ fn late_file_returns_with_the_way_back() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn emptied_source_is_not_copied() {
     let sites = Sites::new();
     write(&sites.a, "old", "1");
@@ -182,6 +185,7 @@ fn emptied_source_is_not_copied() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn wrong_key_gets_no_files() {
     let sites = Sites::new();
     write(&sites.a, "secret", "1");
@@ -197,6 +201,7 @@ fn wrong_key_gets_no_files() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn sender_with_a_certificate_in_place_of_the_key_is_rejected() {
     let (sites, site) = (Sites::new(), folder::temporary());
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
@@ -222,6 +227,7 @@ fn sender_with_a_certificate_in_place_of_the_key_is_rejected() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn unreadable_file_fails_the_pass_but_others_arrive() {
     let sites = Sites::new();
     write(&sites.a, "folder/old", "1");
@@ -289,6 +295,7 @@ fn full_volumes_heal_by_deletions_at_the_source() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn moving_files_are_never_missing() {
     let sites = Sites::new();
     let path = |folder: usize, file: usize| sites.a.join(format!("{}/{file}", folder % 50));
@@ -319,6 +326,7 @@ fn moving_files_are_never_missing() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn sigterm_ends_the_program() {
     let sites = Sites::new();
     let mut receiver = sites.receiver(&sites.b);

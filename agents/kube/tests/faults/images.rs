@@ -87,6 +87,7 @@ fn is_postgres(config: &ImageConfig) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn image_configuration_is_read_from_debians_registry() {
     let registry = DebiansRegistry::start(false);
     let digest = registry.store(&postgres(), "db/postgres", "16");
@@ -104,6 +105,7 @@ async fn image_configuration_is_read_from_debians_registry() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn password_comes_from_the_pull_secret_of_pod_or_account() {
     let registry = DebiansRegistry::start(true);
     registry.store(&postgres(), "db/postgres", "16");
@@ -419,6 +421,7 @@ fn copier(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn images_are_copied_with_all_platforms_and_signatures() {
     let (from, to, folder) =
         (DebiansRegistry::start(false), DebiansRegistry::start(true), tempfile::tempdir().unwrap());
@@ -452,6 +455,7 @@ async fn images_are_copied_with_all_platforms_and_signatures() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn copying_errors_name_the_registry_at_fault() {
     let (from, to, folder) =
         (Https::start().await, DebiansRegistry::start(true), tempfile::tempdir().unwrap());

@@ -100,6 +100,7 @@ fn flipped_bit_invalidates_an_invitation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn forged_requests_are_counted_and_rate_limited() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = federation.invite().unwrap();

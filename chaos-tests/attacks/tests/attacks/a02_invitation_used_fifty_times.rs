@@ -51,6 +51,7 @@ fn first_applied_request_uses_up_the_invitation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn contact_accepts_one_of_fifty_requests() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = federation.invite().unwrap();

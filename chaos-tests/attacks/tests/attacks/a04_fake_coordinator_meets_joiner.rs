@@ -98,6 +98,7 @@ async fn joins(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn joiner_sends_nothing_to_an_impostor() {
     let directory = tempfile::tempdir().unwrap();
     let cli = UserCli::at(&directory.path().join("desk")).unwrap();

@@ -28,6 +28,7 @@ async fn take(folder: &Path, user: &str, cluster: &str) -> Result<(), String> {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn dangerous_kubeconfigs_are_rejected() {
     let folder = tempfile::tempdir().unwrap();
     let (ran, secret) = (folder.path().join("ran"), folder.path().join("secret"));

@@ -45,6 +45,7 @@ async fn watches(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn exclusion_ends_only_the_excluded_streams() {
     let federation = Federation::of(2, Settings::default()).await.unwrap();
     let administrator = federation.administrator_of(1).await.unwrap();

@@ -60,6 +60,7 @@ async fn server_with_tickets(identity: &TlsIdentity) -> SocketAddr {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn tls_sessions_are_never_resumed() {
     let federation = Federation::of(2, Settings::default()).await.unwrap();
     let node = federation.node_of(1, 0).unwrap();

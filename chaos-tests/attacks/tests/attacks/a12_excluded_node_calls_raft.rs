@@ -33,6 +33,7 @@ fn vote(term: u64, node: u64) -> Bytes {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn excluded_node_cannot_raise_the_term() {
     let federation = Federation::of(2, Settings::default()).await.unwrap();
     let (ours, theirs) = (federation.node_of(0, 0).unwrap(), federation.node_of(1, 0).unwrap());

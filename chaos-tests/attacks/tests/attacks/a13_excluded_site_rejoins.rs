@@ -21,6 +21,7 @@ use verbund_model::resource::Der;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn old_disk_name_and_keys_stay_excluded() {
     let extra = "log: {level: debug}".to_owned();
     let mut federation =

@@ -38,6 +38,7 @@ fn number(told: &Value) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn older_list_does_not_restore_a_certificate() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_user("erika").unwrap();

@@ -166,6 +166,7 @@ fn login(author: &Author, shift: i64) -> Bytes {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn login_with_a_wrong_clock_is_explained() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_user("erika").unwrap();

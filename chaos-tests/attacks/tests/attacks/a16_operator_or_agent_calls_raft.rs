@@ -88,6 +88,7 @@ async fn agents_line(site: &Site, identity: &Arc<LiveIdentity>) -> Rpc {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn certificates_allow_only_their_own_rpcs() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = &federation.sites[0];

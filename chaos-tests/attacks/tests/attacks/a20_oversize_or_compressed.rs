@@ -41,6 +41,7 @@ fn bomb() -> Bytes {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn oversized_and_compressed_bodies_are_refused() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_provider("erika").unwrap();

@@ -53,6 +53,7 @@ async fn ends(mut line: PeerConnection) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn floods_do_not_lock_out_other_clients() {
     let extra = "limits: {handshakeSeconds: 15}".to_owned();
     let mut federation =

@@ -127,6 +127,7 @@ impl Scene {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn unpacking_never_writes_outside_its_folder() {
     let scene = Scene::new();
     let good = scene.render(&packed(&archive(|_| {})));
@@ -220,6 +221,7 @@ fn zeros(head: &[u8], count: usize) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn altered_charts_write_no_files() {
     let mut rng = seeded("attacks", "a24_chart_traversal_or_bomb::altered_charts_write_no_files");
     let scene = Scene::new();

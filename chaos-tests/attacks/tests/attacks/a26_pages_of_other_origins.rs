@@ -9,6 +9,7 @@ use bytes::Bytes;
 use verbund_kit::{Federation, Settings};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn cross_origin_requests_are_refused() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_user("erika").unwrap();

@@ -30,6 +30,7 @@ fn agrees(address: &str, alpn: &str, offer: &[&str]) -> (bool, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn listeners_reject_tls_below_the_profile() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = &federation.sites[0];

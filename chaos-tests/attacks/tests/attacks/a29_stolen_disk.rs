@@ -50,6 +50,7 @@ fn found(files: &[(String, Vec<u8>)], needle: &[u8]) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn stolen_disk_reveals_no_private_key() {
     let mut federation = Federation::found(Settings::default(), None).await.unwrap();
     let person = federation.new_provider("erika").unwrap();

@@ -61,6 +61,7 @@ fn end_of(said: &Said) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn changed_and_outdated_backups_are_detected() {
     let federation = Federation::of(3, Settings::default()).await.unwrap();
     let old = create(&federation, 1, "old.backup");
@@ -153,6 +154,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn node_on_an_old_disk_halts() {
     const OLD: usize = 1;
     let mut federation = Federation::of(3, Settings::default()).await.unwrap();

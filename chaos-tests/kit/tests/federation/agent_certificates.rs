@@ -6,6 +6,7 @@ use verbund_kit::{Federation, Settings, until_async};
 use crate::site_loss::BOUND;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn agent_replaces_the_certificate_of_a_revoked_ca() {
     let mut federation = Federation::of(1, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();

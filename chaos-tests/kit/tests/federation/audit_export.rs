@@ -32,6 +32,7 @@ const BOUND: Duration = Duration::from_secs(60);
 const BAD: i32 = 3;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn verify_names_the_first_bad_record() {
     let mut rng = seeded("federation", "audit_export::verify_names_the_first_bad_record");
     let extra = format!("checkpoint: {{entries: {CHECKPOINT}, quietSeconds: 1}}");

@@ -74,6 +74,7 @@ fn restore(federation: &Federation, site: usize, backup: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn longest_backup_founds_the_next_generation() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();

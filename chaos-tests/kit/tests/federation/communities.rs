@@ -6,6 +6,7 @@ use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, PROVIDER, TEMPLATE}
 use verbund_kit::{Federation, Settings};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn communities_need_only_ordinary_commands() -> Result<()> {
     let mut federation = Federation::of(2, Settings::default()).await?;
     federation.simulate_clusters().await?;

@@ -251,6 +251,7 @@ fn read_keys(federation: &Federation, organisation: &str) -> Vec<bool> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn excluded_leader_is_replaced() {
     let federation = three().await;
     let out = federation.leader(0).unwrap();

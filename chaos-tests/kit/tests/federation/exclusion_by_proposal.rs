@@ -12,6 +12,7 @@ use verbund_kit::{Federation, Settings, until_async};
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn last_signature_enforces_a_proposed_exclusion() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(4, settings).await.unwrap();

@@ -23,6 +23,7 @@ async fn federation() -> Federation {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn only_nodes_call_raft_in_their_own_name() {
     let federation = federation().await;
     let operator = federation.new_user("operator").unwrap();
@@ -69,6 +70,7 @@ async fn only_nodes_call_raft_in_their_own_name() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn all_replicas_reject_the_same_envelopes() {
     let mut rng = seeded("federation", "forged_requests::all_replicas_reject_the_same_envelopes");
     let federation = federation().await;

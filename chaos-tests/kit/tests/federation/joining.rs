@@ -25,6 +25,7 @@ const CONTACTS: usize = 9;
 const BOUND: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn one_invitation_admits_one_site() {
     let mut rng = seeded("federation", "joining::one_invitation_admits_one_site");
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
@@ -261,6 +262,7 @@ fn count(value: &Value, fits: &dyn Fn(&Value) -> bool) -> usize {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn contact_sends_its_time_in_the_body() {
     let federation = Federation::of(1, Settings::default()).await.unwrap();
     let mut contact = Contact::of(&federation.sites[0]).await.unwrap();

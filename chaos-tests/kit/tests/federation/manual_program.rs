@@ -13,6 +13,7 @@ const PAGES: [&str; 2] = [
 ];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn printed_program_writes_and_reads_an_entry() {
     let federation = Federation::found(Settings::default(), None).await.unwrap();
     let site = &federation.sites[0];

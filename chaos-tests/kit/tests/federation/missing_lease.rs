@@ -53,6 +53,7 @@ fn placements(federation: &Federation) -> Result<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn paused_agent_raises_the_alarm_at_every_site() {
     let mut federation = with_exclusive_workload().await;
     expect_alarm(&federation, 1, None).await;

@@ -25,6 +25,7 @@ fn refused(said: &Said, parts: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn bad_input_is_explained_in_both_languages() -> Result<()> {
     let federation = Federation::of(1, Settings::default()).await?;
     let market = Market(&federation);

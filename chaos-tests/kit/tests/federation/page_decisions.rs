@@ -7,6 +7,7 @@ use verbund_kit::{Browser, Federation, Operator, Settings, Ui, Workload};
 use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     federation.simulate_clusters().await?;

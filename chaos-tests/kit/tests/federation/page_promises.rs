@@ -21,6 +21,7 @@ fn publish(market: &Market<'_>, entry: &str) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
     let mut federation = Federation::of(1, Settings::default()).await?;
     federation.simulate_clusters().await?;
@@ -235,6 +236,7 @@ fn conversation(market: &Market<'_>, customer: &mut Visitor, provider: &mut Visi
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn page_portal_and_delivery_wait_for_a_quorum_and_outlive_their_site() -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     federation.simulate_clusters().await?;
@@ -291,6 +293,7 @@ fn until_learned(federation: &Federation, address: &str) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn provider_offers_a_running_workload_with_a_form() -> Result<()> {
     let mut federation = Federation::of(1, Settings::default()).await?;
     federation.simulate_clusters().await?;

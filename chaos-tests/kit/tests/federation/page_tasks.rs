@@ -11,6 +11,7 @@ use verbund_model::resource::Mode;
 const MESSAGES: &str = "#frame-messages";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn users_finish_their_tasks_on_the_page() {
     let mut federation = Federation::of(3, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();

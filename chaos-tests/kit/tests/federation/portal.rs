@@ -69,6 +69,7 @@ fn receiver(port: u16) -> Result<mpsc::Receiver<Message>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn programs_order_through_the_portal() -> Result<()> {
     let mut federation = Federation::of(1, Settings::default()).await?;
     federation.simulate_clusters().await?;
@@ -289,6 +290,7 @@ fn broker(shop: &Caller) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn programs_can_order_again_name_the_offer_and_change_their_login() -> Result<()> {
     let federation = Federation::of(1, Settings::default()).await?;
     let market = Market(&federation);

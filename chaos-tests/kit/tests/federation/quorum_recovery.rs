@@ -283,6 +283,7 @@ async fn competing_recoveries_halt_each_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn one_of_two_sites_recovers_alone() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(2, settings).await.unwrap();

@@ -119,6 +119,7 @@ impl Team {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn broken_release_stops_at_the_first_cluster() -> Result<()> {
     let team = Team::with_clusters(3).await?;
     team.expect(&team.release("start=1", "--wait")?, 0, "kfz  s3-1  ready after")?;
@@ -146,6 +147,7 @@ async fn broken_release_stops_at_the_first_cluster() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn next_job_repairs_what_a_killed_one_or_a_lost_site_has_left() -> Result<()> {
     let mut team = Team::with_clusters(3).await?;
     team.expect(&team.release("start=1", "--wait")?, 0, "created")?;
@@ -176,6 +178,7 @@ async fn next_job_repairs_what_a_killed_one_or_a_lost_site_has_left() -> Result<
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> {
     let team = Team::with_clusters(1).await?;
     let [a, b, c] =
@@ -221,6 +224,7 @@ async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()> {
     let team = Team::with_clusters(3).await?;
     team.0.add_job_user()?;

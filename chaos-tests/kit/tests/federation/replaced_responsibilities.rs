@@ -53,6 +53,7 @@ impl Scene {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn roles_owners_and_coordinator_keys_can_be_replaced() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let scene = Scene(Federation::of(3, settings).await.unwrap());

@@ -582,6 +582,7 @@ async fn plaintext_exists_only_at_recipients() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn exclusion_marks_known_secrets_for_rotation() {
     let scene = Scene::new().await;
     let first = Canary::new();

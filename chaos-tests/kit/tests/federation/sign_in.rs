@@ -45,6 +45,7 @@ fn update(visitor: &mut Visitor) -> Result<u16> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn clerk_orders_under_a_pseudonym_and_sees_only_her_part() -> Result<()> {
     let mut federation = Federation::of(1, Settings::default()).await?;
     federation.simulate_clusters().await?;
@@ -176,6 +177,7 @@ fn crawl(visitor: &mut Visitor) -> Result<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn access_ends_when_the_provider_stops_vouching() -> Result<()> {
     let federation = Federation::of(1, Settings::default()).await?;
     let market = Market(&federation);
@@ -219,6 +221,7 @@ async fn access_ends_when_the_provider_stops_vouching() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn provider_is_not_followed_to_a_redirect_or_to_plain_http() -> Result<()> {
     let federation = Federation::of(1, Settings::default()).await?;
     let (market, provider) = (Market(&federation), IdentityProvider::start()?);
@@ -272,6 +275,7 @@ fn stolen_attempts(portal: &Portal, provider: &IdentityProvider) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn program_needs_a_token_for_exactly_this_client() -> Result<()> {
     let federation = Federation::of(1, Settings::default()).await?;
     let (market, offline) = (Market(&federation), IdentityProvider::start()?);
@@ -376,6 +380,7 @@ async fn program_needs_a_token_for_exactly_this_client() -> Result<()> {
 
 /// The provider's organisation has a portal, and is excluded while there is no quorum.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn exclusion_names_the_customers_and_ends_a_sign_in_without_a_quorum() -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     let market = Market(&federation);

@@ -20,6 +20,7 @@ fn assert_negative(server: &Server, question: &str, status: &str) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn name_has_its_addresses_and_ttl_over_udp_and_tcp() {
     let server = Server::example();
     for transport in ["+notcp", "+tcp"] {
@@ -39,6 +40,7 @@ fn name_has_its_addresses_and_ttl_over_udp_and_tcp() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn case_of_the_question_is_preserved() {
     let answer = Server::example().dig("FaCh.dVc.ExAmPlE A");
     assert_eq!(answer.section("QUESTION"), [";FaCh.dVc.ExAmPlE. IN A"]);
@@ -46,6 +48,7 @@ fn case_of_the_question_is_preserved() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn acme_challenge_leads_to_its_alias() {
     let server = Server::example();
     for kind in ["TXT", "CNAME"] {
@@ -65,6 +68,7 @@ fn acme_challenge_leads_to_its_alias() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn apex_has_soa_and_servers_with_glue() {
     let server = Server::example();
     assert_eq!(server.dig("dvc.example SOA").section("ANSWER"), [SOA]);
@@ -77,12 +81,14 @@ fn apex_has_soa_and_servers_with_glue() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn workload_cannot_take_the_name_of_a_server() {
     let answer = Server::example().dig("nord.ns.dvc.example A");
     assert_eq!(answer.section("ANSWER"), ["nord.ns.dvc.example. 300 IN A 192.0.2.53"]);
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn existing_name_without_the_type_gets_nodata() {
     let server = Server::example();
     let below = ["land.dvc.example A", "ns.dvc.example A", "dvc.example A"];
@@ -95,11 +101,13 @@ fn existing_name_without_the_type_gets_nodata() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn workload_between_two_copies_is_absent_for_one_second() {
     assert_negative(&Server::example(), "moving.dvc.example A", "NOERROR");
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn unknown_name_gets_nxdomain() {
     let server = Server::example();
     for name in ["other", "www.fach", "_dmarc.fach", "*", "a.b-.fach", "portal\\.land", "\\255"] {
@@ -108,6 +116,7 @@ fn unknown_name_gets_nxdomain() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn other_zones_and_classes_are_refused() {
     let server = Server::example();
     let questions = [
@@ -125,6 +134,7 @@ fn other_zones_and_classes_are_refused() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn transfers_are_refused() {
     let server = Server::example();
     for question in ["dvc.example AXFR", "dvc.example IXFR=1"] {
@@ -133,12 +143,14 @@ fn transfers_are_refused() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn any_gets_one_small_record() {
     let answer = Server::example().dig("+notcp huge.dvc.example ANY");
     assert_eq!(answer.section("ANSWER"), [r#"huge.dvc.example. 1 IN HINFO "RFC8482" """#]);
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn other_opcodes_are_not_implemented() {
     let server = Server::example();
     for opcode in ["update", "notify", "status", "15"] {
@@ -151,11 +163,13 @@ fn other_opcodes_are_not_implemented() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn request_without_a_question_gets_formerr() {
     assert_eq!(Server::example().dig("+header-only dvc.example").status(), "FORMERR");
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn edns_is_answered_only_if_asked() {
     let server = Server::example();
     let answer = server.dig("+dnssec +ednsopt=100 +ednsflags=0x40 fach.dvc.example");
@@ -168,12 +182,14 @@ fn edns_is_answered_only_if_asked() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn unknown_edns_version_gets_badvers() {
     let answer = Server::example().dig("+edns=1 +noednsnegotiation fach.dvc.example");
     assert_eq!((answer.status(), answer.section("ANSWER").len()), ("BADVERS", 0));
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn large_answer_is_truncated_and_complete_over_tcp() {
     let server = Server::example();
     for (question, flags, records) in [
@@ -193,6 +209,7 @@ fn large_answer_is_truncated_and_complete_over_tcp() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn old_directory_answers_only_for_parallel_workloads() {
     let mut zones = Zones::example();
     zones.is_current = false;

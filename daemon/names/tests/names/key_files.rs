@@ -17,6 +17,7 @@ fn error(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn file_may_contain_several_keys() {
     let directory = tempfile::tempdir().unwrap();
     let both = key_text("hmac-sha256", "one") + &key_text("hmac-sha512", "Two.Example.");

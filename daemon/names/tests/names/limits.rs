@@ -84,6 +84,7 @@ fn oversized_request_closes_the_connection() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn source_above_its_rate_is_sent_to_tcp() {
     let server = Server::start(Zones::example(), Limits { udp_per_second: 0, ..Limits::default() });
     let answer = server.dig("+ignore +nocookie fach.dvc.example A");

@@ -45,6 +45,7 @@ fn error_codes_are_named_as_dig_names_them() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn referral_is_not_authoritative() {
     let named = Named::with("sub NS ns");
     assert_eq!(
@@ -54,6 +55,7 @@ fn referral_is_not_authoritative() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn only_a_written_marker_counts() {
     let written =
         format!("\"federation={} generation=1 index=8 epoch=7\" \"192.0.2.1\"", "ab".repeat(32));

@@ -57,6 +57,7 @@ impl Sender {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn name_follows_the_workload_with_each_algorithm() {
     for algorithm in ["hmac-sha256", "hmac-sha384", "hmac-sha512"] {
         let mut named = Named::prepare(free_port(), algorithm, "");
@@ -80,6 +81,7 @@ async fn name_follows_the_workload_with_each_algorithm() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn silent_address_does_not_hide_the_next_one() {
     let named = Named::with("");
 
@@ -101,6 +103,7 @@ async fn silent_address_does_not_hide_the_next_one() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn name_of_the_key_may_contain_an_underscore() {
     let mut named = Named::prepare_with(free_port(), ("hmac-sha256", "ddns_key"), "");
     named.start();
@@ -110,6 +113,7 @@ async fn name_of_the_key_may_contain_an_underscore() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn second_sender_finds_nothing_to_do() {
     let named = Named::with("");
     assert_eq!(Sender::new(&named, "fach").publish(6, &[MITTE]).await, ACCEPTED);
@@ -122,6 +126,7 @@ async fn second_sender_finds_nothing_to_do() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn update_with_the_old_epoch_fails_with_nxrrset() {
     for (is_overtaken, code, address) in
         [(true, ResponseCode::NXRRSet, NORD), (false, ResponseCode::NoError, "192.0.2.30")]
@@ -144,6 +149,7 @@ async fn update_with_the_old_epoch_fails_with_nxrrset() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn late_sender_does_not_undo_a_move_back() {
     let named = Named::with("");
     let (mut fast, mut late) = (Sender::new(&named, "fach"), Sender::new(&named, "fach"));
@@ -155,6 +161,7 @@ async fn late_sender_does_not_undo_a_move_back() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn next_generation_wins_with_a_lower_index() {
     let named = Named::with("");
     let mut sender = Sender::new(&named, "fach");
@@ -168,6 +175,7 @@ async fn next_generation_wins_with_a_lower_index() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn marker_that_stays_ahead_is_reported() {
     let named = Named::with("");
     Sender::new(&named, "fach").publish(900, &[MITTE]).await;
@@ -180,6 +188,7 @@ async fn marker_that_stays_ahead_is_reported() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn addresses_stay_between_two_copies() {
     let named = Named::with("");
     let mut sender = Sender::new(&named, "fach");
@@ -189,6 +198,7 @@ async fn addresses_stay_between_two_copies() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn removed_name_is_not_created_again_by_a_late_sender() {
     let named = Named::with("fach MX 10 mail.other.example.");
     let (mut sender, mut late) = (Sender::new(&named, "fach"), Sender::new(&named, "fach"));
@@ -200,6 +210,7 @@ async fn removed_name_is_not_created_again_by_a_late_sender() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn foreign_records_are_neither_replaced_nor_removed() {
     let other = format!("federation={} generation=1 index=1 epoch=1", "1".repeat(64));
     let named = Named::with(&format!(
@@ -224,6 +235,7 @@ async fn foreign_records_are_neither_replaced_nor_removed() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn added_address_survives_moves_and_removal() {
     let named = Named::with("");
     let mut sender = Sender::new(&named, "fach");
@@ -236,6 +248,7 @@ async fn added_address_survives_moves_and_removal() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn adopted_addresses_are_replaced() {
     let named = Named::with("fach A 203.0.113.1\n_verbund.fach TXT \"adopt\"");
     assert_eq!(Sender::new(&named, "fach").publish(6, &[MITTE]).await, ACCEPTED);
@@ -243,6 +256,7 @@ async fn adopted_addresses_are_replaced() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn wildcard_does_not_block_a_name() {
     let named = Named::with("* A 203.0.113.1\n* TXT \"v=spf1 -all\"");
     assert_eq!(Sender::new(&named, "fach").publish(6, &[MITTE]).await, ACCEPTED);
@@ -250,6 +264,7 @@ async fn wildcard_does_not_block_a_name() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn check_restores_a_deleted_address() {
     let named = Named::with("");
     let mut sender = Sender::new(&named, "fach");
@@ -260,6 +275,7 @@ async fn check_restores_a_deleted_address() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn update_is_retried_until_the_server_runs() {
     let mut named = Named::prepare(free_port(), "hmac-sha256", "");
     let mut sender = Sender::new(&named, "fach");
@@ -274,6 +290,7 @@ async fn update_is_retried_until_the_server_runs() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn many_names_take_several_rounds() {
     let named = Named::with("");
     let (mut publisher, now) = (Sender::new(&named, "fach").publisher, Instant::now());
@@ -293,6 +310,7 @@ async fn many_names_take_several_rounds() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn wrong_key_is_reported() {
     let named = Named::with("");
     for name in ["verbund", "unknown"] {
@@ -311,6 +329,7 @@ async fn wrong_key_is_reported() {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn refusal_and_delegation_are_reported() {
     let named = Named::with("away NS ns.other.example.");
     for (label, fault) in [
@@ -354,6 +373,7 @@ async fn relay(named: &Named, change: Damage) -> String {
 }
 
 #[tokio::test]
+#[ignore = "system: make test-system"]
 async fn changed_response_is_rejected() {
     let named = Named::with("");
     let cases: [(Damage, Option<Fault>); 4] = [

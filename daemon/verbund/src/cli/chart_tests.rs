@@ -55,6 +55,7 @@ fn options(pod: &Value, addresses: [&str; 2]) -> ClusterAgent {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn chart_renders_the_manifests() {
     helm(&["lint", "--strict", CHART]).unwrap();
     let mut manifests = Objects::new();
@@ -69,6 +70,7 @@ fn chart_renders_the_manifests() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn chart_values_become_valid_agent_options() {
     let objects = rendered(
         "image=r.example/verbund:2,secondImage=r.example/verbund:1,guardImage=r.example/guard:1,guardImagePresent=true,\
@@ -112,6 +114,7 @@ fn chart_values_become_valid_agent_options() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn missing_and_misspelt_values_are_reported() {
     for (values, words) in [
         ("logLevel=info", "image is missing"),

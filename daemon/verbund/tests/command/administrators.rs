@@ -5,6 +5,7 @@ use verbund_kit::UserCli;
 use crate::sites::{found, site_with_pki};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn coordinators_appoint_an_administrator() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");

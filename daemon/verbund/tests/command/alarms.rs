@@ -29,6 +29,7 @@ fn fork() -> RaisedAlarm {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn writes_continue_after_clearing_a_fork_alarm() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");

@@ -116,6 +116,7 @@ fn json(said: &str) -> serde_json::Value {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn sites_serve_valid_bundles_and_revocation_lists() {
     let cli = UserCli::temporary().unwrap();
     let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
@@ -233,6 +234,7 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
 
 /// Clients would keep the old bundle if they got an error.
 #[test]
+#[ignore = "system: make test-system"]
 fn excluded_site_has_an_empty_bundle() {
     let cli = UserCli::temporary().unwrap();
     let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
@@ -297,6 +299,7 @@ fn store_list(
 
 /// Attack 14: an attacker withholds the list of a site until it has expired.
 #[test]
+#[ignore = "system: make test-system"]
 fn expired_revocation_list_blocks_access_until_renewed() {
     let cli = UserCli::temporary().unwrap();
     let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));

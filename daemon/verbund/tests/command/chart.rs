@@ -124,6 +124,7 @@ fn digest(object: &Value) -> String {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn chart_renders_to_manifests() {
     let scene = Scene::new();
     let found = scene.manifests();
@@ -164,6 +165,7 @@ fn chart_renders_to_manifests() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn packed_chart_renders_the_same_objects() {
     let scene = Scene::new();
     let unpacked = scene.manifests();
@@ -194,6 +196,7 @@ fn packed_chart_renders_the_same_objects() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn missing_helm_is_explained() {
     let scene = Scene::new();
     for (lang, words) in [("de", "helm wurde nicht gefunden"), ("en", "helm was not found")] {
@@ -210,6 +213,7 @@ fn missing_helm_is_explained() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn chart_path_must_be_next_to_the_document() {
     let scene = Scene::new();
     for path in ["../chart", "/etc", "", "chart/../../chart"] {
@@ -226,6 +230,7 @@ fn chart_path_must_be_next_to_the_document() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn links_and_pipes_in_charts_are_rejected() {
     let scene = Scene::new();
     scene.file("templates/secret.yaml", "text: {{ .Files.Get \"passwd\" | quote }}\n");
@@ -242,6 +247,7 @@ fn links_and_pipes_in_charts_are_rejected() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn size_time_and_memory_of_charts_are_limited() {
     let scene = Scene::new();
     let bad = "templates/bad.yaml";
@@ -269,6 +275,7 @@ fn size_time_and_memory_of_charts_are_limited() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn charts_with_helm_hooks_are_rejected() {
     let scene = Scene::new();
     scene.file(
@@ -284,6 +291,7 @@ fn charts_with_helm_hooks_are_rejected() {
 
 /// A chart's schema may refer to URLs, which helm would fetch.
 #[test]
+#[ignore = "system: make test-system"]
 fn rendering_a_chart_uses_no_network() {
     let scene = Scene::new();
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -19,6 +19,7 @@ fn found_under(checked: &Value, number: u64) -> (String, String) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn precheck_reports_a_port_in_use() {
     let cli = UserCli::temporary().unwrap();
     let (port, config) = (port(), cli.text("new/verbund.yaml"));
@@ -51,6 +52,7 @@ fn precheck_reports_a_port_in_use() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn check_includes_the_status_of_the_node() {
     let cli = UserCli::temporary().unwrap();
     let mitte = site_with_pki(&cli, "mitte");
@@ -68,6 +70,7 @@ fn check_includes_the_status_of_the_node() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn findings_are_explained_in_both_languages() {
     let cli = UserCli::temporary().unwrap();
     for (lang, word) in [("de", "Platz schaffen"), ("en", "Free space")] {

@@ -7,6 +7,7 @@ use verbund_kit::{Process, Site, UserCli};
 use crate::sites::{found, page, prepare_founding, site_with_pki};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn log_format_is_upgraded_step_by_step() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");
@@ -43,6 +44,7 @@ fn log_format_is_upgraded_step_by_step() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn proving_a_key_extends_its_validity() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");
@@ -75,6 +77,7 @@ fn proving_a_key_extends_its_validity() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn new_federation_uses_the_newest_log_format() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");
@@ -124,6 +127,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn sites_appoint_coordinators_after_all_keys_lapsed() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");

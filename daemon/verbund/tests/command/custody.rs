@@ -151,6 +151,7 @@ impl Vault {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn federation_works_with_all_keys_in_a_token() {
     let vault = Vault::new();
     let (cli, uri) = (&vault.cli, vault.uri(None));
@@ -245,6 +246,7 @@ fn federation_works_with_all_keys_in_a_token() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn missing_token_blocks_only_new_certificates() {
     let vault = Vault::new();
     let cli = &vault.cli;
@@ -305,6 +307,7 @@ fn missing_token_blocks_only_new_certificates() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn backup_check_rejects_a_token_with_other_keys() {
     let vault = Vault::new();
     let (cli, uri, data) = (&vault.cli, vault.uri(None), vault.cli.text("data"));
@@ -380,6 +383,7 @@ fn backup_check_rejects_a_token_with_other_keys() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn wrong_pin_creates_no_keys() {
     let vault = Vault::new();
     let (uri, data) = (vault.uri(None), vault.cli.text("data"));

@@ -35,6 +35,7 @@ fn own_authority(scene: &Scene) -> Value {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     let scene = Scene::new();
     let _nord = scene.agent("nord-1", &TestCluster::new("192.0.2.1", false));
@@ -98,6 +99,7 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn new_database_can_fail_over_within_its_rpo() {
     let scene = Scene::new();
     let _nord = scene.agent("nord-1", &TestCluster::new("192.0.2.1", true));
@@ -110,6 +112,7 @@ fn new_database_can_fail_over_within_its_rpo() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     let scene = Scene::new();
     let (nord, sued) = (TestCluster::new("192.0.2.1", true), TestCluster::new("192.0.2.2", true));

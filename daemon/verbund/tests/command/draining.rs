@@ -49,6 +49,7 @@ fn label(cli: &UserCli, name: &str) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
     let cli = UserCli::temporary().unwrap();
     let (nord, _daemon) = federation(&cli);

@@ -33,6 +33,7 @@ fn apply(cli: &UserCli, document: &Value) -> Said {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn edits_change_only_the_given_fields() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");

@@ -6,6 +6,7 @@ use verbund_kit::UserCli;
 use crate::sites::{found, join, site_with_pki};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn exclusion_impact_comes_from_a_remaining_site() {
     let cli = UserCli::temporary().unwrap();
     let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));

@@ -7,6 +7,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use verbund_kit::{UserCli, until_true};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn interrupted_export_leaves_no_file() {
     let cli = UserCli::temporary().unwrap();
     cli.new_key("user", "anna").unwrap();

@@ -7,6 +7,7 @@ use verbund_kit::{Said, Site, UserCli, WAIT_TIMEOUT};
 use crate::sites::{new_site, port, request_of};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn commands_work_from_founding_to_node_replacement() {
     let cli = UserCli::temporary().unwrap();
     let coordinators =

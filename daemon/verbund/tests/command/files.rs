@@ -91,6 +91,7 @@ fn issue(cluster: &TestCluster, name: &str) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn gaps_are_named_before_and_after_apply() {
     let run = Copying::new();
     let scene = &run.scene;
@@ -144,6 +145,7 @@ fn gaps_are_named_before_and_after_apply() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn standby_that_cannot_follow_is_released_by_its_owner() {
     let mut run = Copying::new();
     run.says("describe files fach", 0, &["4711", "250 ms", "s ago (rpo 60 s)"]);
@@ -175,6 +177,7 @@ fn standby_that_cannot_follow_is_released_by_its_owner() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn kept_files_return_only_with_the_flag() {
     let mut run = Copying::new();
     run.at_nord = None;
@@ -228,6 +231,7 @@ fn kept_files_return_only_with_the_flag() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn warning_about_a_destroyed_cluster_can_be_ended() {
     let mut run = Copying::new();
     run.at_nord = None;
@@ -244,6 +248,7 @@ fn warning_about_a_destroyed_cluster_can_be_ended() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn move_without_the_last_files_fails() {
     let run = Copying::new();
     let drill = |report: &str| {
@@ -266,6 +271,7 @@ fn move_without_the_last_files_fails() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn move_to_a_third_cluster_first_makes_it_the_standby() {
     let run = Copying::new();
     let (_daemon, mitte) = (run.scene.add_mitte(), TestCluster::new("192.0.2.3", false));

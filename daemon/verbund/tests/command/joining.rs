@@ -12,6 +12,7 @@ pub fn digits(text: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn approval_code_reveals_an_exchanged_key() {
     let cli = UserCli::temporary().unwrap();
     let mitte = site_with_pki(&cli, "mitte");
@@ -80,6 +81,7 @@ fn approval_code_reveals_an_exchanged_key() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn join_without_invitation_prints_the_command_for_later() {
     let cli = UserCli::temporary().unwrap();
     let config = cli.text("nord/verbund.yaml");

@@ -117,6 +117,7 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn logs_and_events_are_readable_at_other_sites() {
     let cli = UserCli::temporary().unwrap();
     let ([nord, sued], [at_nord, at_sued]) = two_sites(&cli);

@@ -60,6 +60,7 @@ const ONE: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: eins}\n";
 const TWO: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: zwei}\n";
 
 #[test]
+#[ignore = "system: make test-system"]
 fn manifests_for_kubectl_are_accepted() {
     let scene = Scene::new();
     let modes = "      volumes: [{name: tls, secret: {secretName: tls, defaultMode: 0400}}, {name: x, configMap: {name: x, defaultMode: 0755}}]\n";
@@ -104,6 +105,7 @@ fn manifests_for_kubectl_are_accepted() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn invalid_manifests_are_rejected_by_object_and_field() {
     let scene = Scene::new();
     let twice = ", env: [{name: STUFE, value: test}, {name: STUFE, value: produktion}]";
@@ -144,6 +146,7 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn apply_rejects_plain_kubernetes_manifests() {
     let scene = Scene::new();
     std::fs::write(
@@ -164,6 +167,7 @@ fn apply_rejects_plain_kubernetes_manifests() {
 /// Without known clusters and a required version, charts are rendered for the oldest maintained
 /// Kubernetes release.
 #[test]
+#[ignore = "system: make test-system"]
 fn charts_render_for_a_current_kubernetes_version() {
     let scene = Scene::new();
     let chart = scene.cli.path("chart/templates");

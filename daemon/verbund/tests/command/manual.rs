@@ -193,6 +193,7 @@ impl Reader {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn every_example_is_applied_in_order() {
     let mut reader =
         Reader { delivering: None, workloads: BTreeMap::new(), federation: Federation::new() };

@@ -32,6 +32,7 @@ pub fn promtool(arguments: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn alert_rules_pass_their_tests() {
     let (rules, tests) = (
         repository("deploy/monitoring/alerts.yaml"),
@@ -48,6 +49,7 @@ fn alert_rules_pass_their_tests() {
 
 /// promtool cannot read dashboards, so this test makes a rule of each query.
 #[test]
+#[ignore = "system: make test-system"]
 fn dashboard_queries_and_example_are_valid() {
     let dashboard: serde_json::Value =
         serde_json::from_str(&text("deploy/monitoring/dashboard.json")).unwrap();
@@ -97,6 +99,7 @@ fn named(text: &str) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn alerts_dashboard_and_manual_use_existing_metrics() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");

@@ -8,6 +8,7 @@ use verbund_kit::{Said, UserCli};
 use crate::sites::{found, join, port, site_with_pki};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn node_returns_after_moving_to_another_machine() {
     let cli = UserCli::temporary().unwrap();
     let (nord, mut sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));

@@ -96,6 +96,7 @@ fn fach(hosts: &[&str]) -> Workload {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn names_follow_a_failover_until_the_quorum_is_lost() {
     let (named, ports) = (Named::at(port(), ""), [port(), port(), port()]);
     let mut federation = federation(&named, ports).await;
@@ -211,6 +212,7 @@ async fn foreign_name_is_reported_until_it_is_adopted() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn unusable_key_file_is_reported_before_the_start() {
     let cli = UserCli::temporary().unwrap();
     cli.secret("tsig.key", &bind::key_text("hmac-md5", "verbund")).unwrap();

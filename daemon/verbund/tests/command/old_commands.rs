@@ -7,7 +7,7 @@
 //!
 //! ```sh
 //! VERBUND_RECORD=0.2 VERBUND_PROGRAM=$(.ci/install/old-release 0.2) \
-//!   cargo test --workspace --test command old_commands
+//!   make test-system ONLY=old_commands
 //! ```
 //!
 //! `VERBUND_PROGRAM` alone compares another binary than the one just built.
@@ -74,6 +74,7 @@ fn subject(waiting: &Value) -> &str {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn member_commands_keep_their_output() {
     let old = Transcript::new("members");
     ["bert", "carl", "dora", "emil", "fred"].iter().for_each(|name| old.key(User, name));
@@ -293,6 +294,7 @@ fn part(old: &Transcript) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn key_and_audit_commands_keep_their_output() {
     let old = Transcript::new("keys");
     old.key(Coordinator, "bob");
@@ -507,6 +509,7 @@ spec: {site: nord, workload: amt, reason: licence}
 ";
 
 #[test]
+#[ignore = "system: make test-system"]
 fn workload_commands_keep_their_output() {
     let old = Transcript::new("workloads");
     old.key(User, "bert");

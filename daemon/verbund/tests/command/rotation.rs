@@ -47,6 +47,7 @@ fn issuer(site: &Site) -> String {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn writes_continue_while_an_issuing_ca_is_replaced() {
     let cli = UserCli::temporary().unwrap();
     let sites = ["nord", "sued", "west"].map(|name| site_with_pki(&cli, name));

@@ -41,6 +41,7 @@ fn contains(said: &Said, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
     let scene = Scene::new();
     let _agents =
@@ -117,6 +118,7 @@ fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn trial_stores_nothing_and_a_document_keeps_its_rule() {
     let scene = Scene::new();
     let agent = scene.agent("nord-1", &TestCluster::new("192.0.2.1", false));

@@ -55,6 +55,7 @@ fn each_gap_is_named_until_its_cause_is_gone() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn missing_image_is_a_gap_until_it_is_copied() {
     let scene = Scene::new();
     let (nord, sued) = (TestCluster::new("192.0.2.1", false), TestCluster::new("192.0.2.2", false));

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use crate::two_clusters::{Scene, workload};
 
 #[test]
+#[ignore = "system: make test-system"]
 fn documents_are_stored_as_numbers_and_apply_explains_them() {
     let scene = Scene::new();
     let result = |spec: &Value| {

@@ -72,6 +72,7 @@ fn data_at(cli: &UserCli, cluster: &str) -> Value {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn moving_to_empty_volumes_needs_consent() {
     let cli = UserCli::temporary().unwrap();
     let (nord, _daemon) = federation(&cli);

@@ -22,6 +22,7 @@ macro_rules! with_token {
     ($(#[$meta:meta])* $name:ident, $mechanisms:expr, $body:expr) => {
         $(#[$meta])*
         #[test]
+        #[ignore = "system: make test-system"]
         fn $name() {
             crate::kit::run(concat!(module_path!(), "::", stringify!($name)), $mechanisms, $body);
         }
@@ -52,7 +53,7 @@ pub fn run(test: &str, mechanisms: &str, body: fn(&Soft)) {
     // The test harness expects the path without the crate's name.
     let (_, name) = test.split_once("::").unwrap();
     let mut child = Command::new(std::env::current_exe().unwrap());
-    child.args([name, "--exact", "--nocapture", "--test-threads=1"]);
+    child.args([name, "--include-ignored", "--exact", "--nocapture", "--test-threads=1"]);
     child.env(DIRECTORY, &soft.directory).env("SOFTHSM2_CONF", soft.configuration());
     let output = child.output().unwrap();
 

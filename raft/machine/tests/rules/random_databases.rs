@@ -276,6 +276,7 @@ pub fn setting(variable: &str) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn database_heals_and_loses_no_acknowledged_row() {
     let (first, runs) = (
         setting("VERBUND_SEED").unwrap_or(1),
@@ -284,7 +285,7 @@ fn database_heals_and_loses_no_acknowledged_row() {
     let mut promotions = 0;
     for seed in first..first + runs {
         promotions += run(seed, Without::Nothing).unwrap_or_else(|lost| {
-            panic!("{lost}\nrepeat: VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test rules random_databases")
+            panic!("{lost}\nrepeat: VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test rules random_databases -- --include-ignored")
         });
     }
     assert!(runs < 60 || promotions as u64 >= runs, "only {promotions} promotions in {runs} runs");

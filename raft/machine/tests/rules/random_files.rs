@@ -250,6 +250,7 @@ fn run(seed: u64, without: Without) -> Result<usize, String> {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn workload_heals_and_loses_no_file_before_the_reported_time() {
     let first = setting("VERBUND_SEED").unwrap_or(1);
     let runs = setting("VERBUND_CASES").map_or(40, |cases| cases.div_ceil(STEPS as u64));
@@ -257,7 +258,7 @@ fn workload_heals_and_loses_no_file_before_the_reported_time() {
     let mut moves = 0;
     for seed in first..first + runs {
         moves += run(seed, Without::Nothing).unwrap_or_else(|why| {
-            panic!("{why}\nrepeat: VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test rules random_files")
+            panic!("{why}\nrepeat: VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test rules random_files -- --include-ignored")
         });
     }
     assert!(runs < 40 || moves as u64 >= runs, "only {moves} moves in {runs} runs");

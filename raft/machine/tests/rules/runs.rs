@@ -56,7 +56,7 @@ pub fn run(
     let (cases, share) = if format == 1 { (cases, 1) } else { (cases / 5, 50) };
     let (seed, total) = (setting("VERBUND_SEED", SEED), setting("VERBUND_CASES", cases));
     println!(
-        "again with: VERBUND_SEED={seed} VERBUND_CASES={total} cargo test -p verbund-machine --test rules {test}"
+        "again with: VERBUND_SEED={seed} VERBUND_CASES={total} cargo test -p verbund-machine --test rules {test} -- --include-ignored"
     );
     let (mut counts, mut heads) = (Counts::default(), Vec::new());
     for number in 0..total.div_ceil(CASES_PER_FEDERATION) {

@@ -116,6 +116,7 @@ async fn announced_absence_moves_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn coordinators_change_the_profile() {
     let federation =
         Federation::found(Settings { timings: "standard", ..Settings::default() }, None)
