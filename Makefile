@@ -1,5 +1,6 @@
 # Two commands for a new machine: make demo, make test. Each target installs the packages that it runs, if they are missing.
-export CARGO_TARGET_DIR ?= $(CURDIR)/target
+# With sudo, it builds elsewhere, so that target/ gets no files of root.
+export CARGO_TARGET_DIR ?= $(if $(SUDO_USER),$(HOME)/.cache/verbund,$(CURDIR))/target
 # The allocator must know the largest page size of the kernels that it runs on. On arm64, some have pages of 64 KiB.
 ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
@@ -198,8 +199,9 @@ test-sign-in:
 
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
 test-tools:
-	$(need) curl openssl python3-venv nginx libnginx-mod-stream haproxy $(call full,testssl.sh)
+	$(need) python3-venv
 	@.ci/install/tools $(filter spire,$(PARTS))
+	$(need) curl openssl nginx libnginx-mod-stream haproxy $(call full,testssl.sh)
 	$(build) --bin verbund --example certificates
 	@programs=$$(.ci/install/tools where) && $$programs/python/bin/python chaos-tests/tools $(debug)/verbund $$programs $(PARTS)
 
@@ -322,7 +324,7 @@ chaos-controls:
 
 # Takes hours. PARTS: chaos, fuzz, tests; without it all of them.
 soak:
-	$(need)
+	$(need) g++
 	@.ci/soak $(or $(ROUNDS),10) $(or $(MINUTES),60) $(PARTS)
 
 check:
@@ -377,7 +379,7 @@ bench-state: release
 # Builds as the calling user, and uses root only if that user cannot write to the destination.
 install: dist
 	@to=$(DESTDIR)$(or $(PREFIX),/usr/local)/bin/verbund; from=$(CARGO_TARGET_DIR)/dist/verbund; \
-	install -D -m 0755 $$from $$to 2>/dev/null || sudo install -D -m 0755 $$from $$to; echo "$$to"
+	{ install -D -m 0755 $$from $$to 2>/dev/null || sudo install -D -m 0755 $$from $$to; } && echo "$$to"
 
 # Packages contain the released binary, or the one in VERBUND.
 packages = $(CARGO_TARGET_DIR)/packages

@@ -332,9 +332,8 @@ fn provoke(world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
 }
 
 /// Waits for the proof of a fault. Without it, the run is void.
-fn happen<T>(what: &str, mut proof: impl FnMut() -> Result<T>) -> Result<T> {
-    let slowly = || proof().inspect_err(|_| std::thread::sleep(Duration::from_millis(30)));
-    Ok(until_blocking(what, HAPPEN, slowly).map_err(|error| Void(format!("{error:#}")))?)
+fn happen<T>(what: &str, proof: impl FnMut() -> Result<T>) -> Result<T> {
+    Ok(until_blocking(what, HAPPEN, proof).map_err(|error| Void(format!("{error:#}")))?)
 }
 
 /// Sets a fault in the shim, and waits for its first effect.

@@ -27,9 +27,10 @@ const ADDITIONS: [&str; 7] = [
 ];
 
 /// A version of Kubernetes that `.ci/install/kubernetes` installs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Kubernetes {
-    /// It is built from source, which takes half an hour.
+    /// It is built from source, which takes half an hour. Testbeds of release 0.4 run it.
+    #[default]
     Newest,
     /// The newest version that conda-forge has.
     Packaged,

@@ -75,11 +75,11 @@ impl Image {
     /// Adds busybox and a link for each of its tools. Fails if busybox is missing or not static.
     pub fn and_busybox(mut self) -> Result<Self> {
         let busybox = on_path("busybox")
-            .context("busybox is not on the path; `.ci/install/kubernetes` brings it")?;
+            .context("busybox is not on the path; `.ci/install/kubernetes` installs it")?;
         let files = ImageFile::program(&busybox, &format!("/{BUSYBOX}"))?;
         ensure!(
             files.len() == 1,
-            "{} is not static; `.ci/install/kubernetes` brings one that is",
+            "{} is not static; `.ci/install/kubernetes` installs one that is",
             busybox.display()
         );
         files.into_iter().try_for_each(|file| self.add(file))?;

@@ -62,4 +62,4 @@ pub use root::demand_root;
 pub use site::{CertificatePrograms, DatabasePrograms, Pebble, Site, WEB_IMAGE, postgres_image};
 pub use space::Space;
 pub use testbed::{Remains, Testbed};
-pub use wait::{WAIT_TIMEOUT, until, until_async, until_blocking};
+pub use wait::{WAIT_TIMEOUT, until, until_async, until_blocking, until_measured};

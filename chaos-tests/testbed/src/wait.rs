@@ -30,6 +30,30 @@ where
 pub async fn until_async<T, F>(
     what: &str,
     bound: Duration,
+    condition: impl FnMut() -> F,
+) -> Result<(T, Duration)>
+where
+    F: Future<Output = Result<T>>,
+{
+    until_paced(what, bound, pause_after, condition).await
+}
+
+/// Like [`until_async`], for a measurement: it always makes the shortest pause.
+pub async fn until_measured<T, F>(
+    what: &str,
+    bound: Duration,
+    condition: impl FnMut() -> F,
+) -> Result<(T, Duration)>
+where
+    F: Future<Output = Result<T>>,
+{
+    until_paced(what, bound, |_| SHORTEST_PAUSE, condition).await
+}
+
+async fn until_paced<T, F>(
+    what: &str,
+    bound: Duration,
+    pause_after: fn(Duration) -> Duration,
     mut condition: impl FnMut() -> F,
 ) -> Result<(T, Duration)>
 where
@@ -68,7 +92,7 @@ pub fn until_blocking<T>(
 }
 
 /// Returns the pause after a check that took this long. A check that starts a program then leaves
-/// the processor to the daemons most of the time, and a cheap check still measures exactly.
+/// the processor to the daemons most of the time.
 fn pause_after(check: Duration) -> Duration {
     (check * 3).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)
 }

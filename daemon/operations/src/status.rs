@@ -366,6 +366,7 @@ pub fn role(role: Role) -> String {
 }
 
 /// Returns a status without issues, for tests.
+#[doc(hidden)]
 #[must_use]
 #[allow(clippy::unwrap_used, reason = "it is for tests alone")]
 pub fn example() -> Status {

@@ -46,8 +46,9 @@ fn main() -> ExitCode {
     // If a shell asks for completions, the program prints them and exits here.
     clap_complete::CompleteEnv::with_factory(|| cli::with_old_names(cli::command())).complete();
 
-    let cli::Parsed { command, arguments, matches } = cli::parse(&arguments);
-    let matches = match matches {
+    let mut command = cli::typed_command(&arguments).unwrap_or_else(cli::command);
+    let arguments = cli::rewritten(&command, arguments);
+    let matches = match command.try_get_matches_from_mut(&arguments) {
         Ok(matches) => matches,
         Err(error) => return usage(&error, &arguments),
     };

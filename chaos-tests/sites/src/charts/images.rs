@@ -104,7 +104,7 @@ fn of_programs(reference: &str, programs: &Path, names: &[&str]) -> Result<Image
 /// Returns the target of a link.
 fn real(path: &Path) -> Result<PathBuf> {
     path.canonicalize()
-        .with_context(|| format!("{} is missing; .ci/install/charts brings it", path.display()))
+        .with_context(|| format!("{} is missing; .ci/install/charts installs it", path.display()))
 }
 
 /// Returns an image with these files, busybox, bash, and the users whose ids the charts use.

@@ -63,7 +63,7 @@ pub(super) fn where_is(what: &str) -> Result<String> {
     let place = String::from_utf8(said.stdout)?.trim().to_owned();
     ensure!(
         Path::new(&place).is_dir(),
-        "{place} is missing: .ci/install/charts (or make test-charts) brings it"
+        "{place} is missing: .ci/install/charts (or make test-charts) installs it"
     );
     Ok(place)
 }

@@ -13,6 +13,7 @@ use verbund_texts::t;
 
 use super::Cli;
 use super::groups::grouped;
+use super::old_names::{first_command, rewritten};
 use super::options::{ACCEPT, with_short_options};
 use super::values::{deletable, org_roles, user_roles};
 
@@ -22,18 +23,19 @@ pub fn command() -> Command {
     with_texts(with_settings(Cli::command()))
 }
 
-/// Like [`command`], but commands that `arguments` do not name accept nothing and have no help.
-/// That is several times as fast.
+/// Like [`command`], but the commands that `arguments` do not contain are empty. That is several
+/// times as fast. Returns `None` if the arguments need another command, as the main help, a typing
+/// error and an old name do.
 #[must_use]
-pub fn typed_command(arguments: &[OsString]) -> Command {
-    with_texts(with_settings(Cli::command()).mut_subcommands(|command| {
+pub fn typed_command(arguments: &[OsString]) -> Option<Command> {
+    let is_typed = |name: &str| arguments.iter().any(|argument| argument == name);
+    let root = with_texts(with_settings(Cli::command()).mut_subcommands(|command| {
         let name = command.get_name();
-        if arguments.iter().any(|argument| argument == name) {
-            command
-        } else {
-            Command::new(name.to_owned()).subcommand_required(true)
-        }
-    }))
+        if is_typed(name) { command } else { Command::new(name.to_owned()) }
+    }));
+
+    let first = first_command(&root, &rewritten(&root, arguments.to_vec()))?;
+    is_typed(first.get_name()).then_some(root)
 }
 
 fn with_texts(root: Command) -> Command {

@@ -12,14 +12,11 @@ mod options;
 mod own_or;
 mod usage;
 
-use std::ffi::OsString;
-
-use clap::{ArgMatches, Args, Parser};
+use clap::{Args, Parser};
 use clap_complete::ArgValueCandidates;
 pub use dash::misplaced as misplaced_dash;
-pub use localise::{command, setting_id, value_name};
-use old_names::rewritten;
-pub use old_names::with_old_names;
+pub use localise::{command, setting_id, typed_command, value_name};
+pub use old_names::{rewritten, with_old_names};
 pub use options::{ConfigFile, Confirm, SiteDirectory, losses};
 pub use own_or::OwnOr;
 pub use usage::explain;
@@ -78,29 +75,6 @@ pub struct Global {
 pub enum Consistency {
     Linearizable,
     Stale,
-}
-
-/// A command line that was parsed.
-pub struct Parsed {
-    /// The definition that it was parsed with.
-    pub command: clap::Command,
-    /// The arguments, with today's names for old commands.
-    pub arguments: Vec<OsString>,
-    pub matches: Result<ArgMatches, clap::Error>,
-}
-
-/// Parses a command line. Only help, errors and renamed commands need the definition of all
-/// commands.
-#[must_use]
-pub fn parse(arguments: &[OsString]) -> Parsed {
-    let parse_with = |mut command: clap::Command| {
-        let arguments = rewritten(&command, arguments.to_vec());
-        let matches = command.try_get_matches_from_mut(&arguments);
-        Parsed { command, arguments, matches }
-    };
-
-    let typed = parse_with(localise::typed_command(arguments));
-    if typed.matches.is_ok() { typed } else { parse_with(command()) }
 }
 
 #[cfg(test)]

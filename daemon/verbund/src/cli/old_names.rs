@@ -150,6 +150,11 @@ fn places(root: &Command, arguments: &[OsString], name: &str) -> Option<Vec<usiz
     Some(places)
 }
 
+/// Returns the command at the top level that was typed.
+pub(super) fn first_command<'a>(root: &'a Command, arguments: &[OsString]) -> Option<&'a Command> {
+    root.find_subcommand(arguments.get(behind_options(root, arguments, 1))?)
+}
+
 /// Returns the innermost command that was typed.
 fn innermost<'a>(root: &'a Command, arguments: &[OsString]) -> &'a Command {
     let (mut command, mut at) = (root, behind_options(root, arguments, 1));

@@ -251,11 +251,11 @@ fn configured_passphrase_source_opens_the_sites_keys() {
 }
 
 #[test]
+#[ignore = "system: make test-system"]
 fn missing_configuration_is_reported() {
     let cli = UserCli::temporary().unwrap();
-    if std::path::Path::new("/etc/verbund/verbund.yaml").exists() {
-        return;
-    }
+    let installed = std::path::Path::new("/etc/verbund/verbund.yaml");
+    assert!(!installed.exists(), "this test needs a machine without {}", installed.display());
 
     for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")]
     {

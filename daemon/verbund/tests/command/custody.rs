@@ -26,7 +26,7 @@ impl Vault {
             .args(made)
             .env("SOFTHSM2_CONF", vault.configuration("first"))
             .output();
-        let output = output.expect("SoftHSM2 is missing: .ci/install/prerequisites installs it");
+        let output = output.expect("SoftHSM2 is missing: make test-system installs it");
         assert!(output.status.success(), "{output:?}");
         vault
     }

@@ -66,6 +66,7 @@ async fn propose_sole_voter(defended: bool) -> (Cluster, usize, bool) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn followers_reject_a_forged_membership() {
     let (mut cluster, leader, done) = propose_sole_voter(true).await;
 

@@ -37,6 +37,7 @@ async fn writes_continue_after_the_leaders_clock_jumped() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn leader_with_a_refused_entry_hands_over() {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;

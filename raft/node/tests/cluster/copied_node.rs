@@ -22,6 +22,7 @@ async fn with_copy(cluster: &mut Cluster) -> (usize, usize) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn copy_raises_alarms_and_never_votes() {
     let mut cluster = Cluster::of(3).await;
     let (node, beside) = with_copy(&mut cluster).await;

@@ -151,6 +151,7 @@ async fn exclusion_submitted_at_one_node_reaches_all() {
 /// An auditor requires a majority of the sites that were active at an index. An exclusion lowers
 /// that number.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn heads_before_an_exclusion_need_the_old_majority() {
     let mut cluster = Cluster::of(3).await;
     let out = cluster.admit().await;
@@ -209,6 +210,7 @@ async fn directive_is_relayed_to_an_unconnected_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn excluded_leader_is_replaced() {
     let cluster = Cluster::of(3).await;
     let out = cluster.leader().await;
@@ -256,6 +258,7 @@ async fn excluded_leader_is_replaced() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn returning_node_fetches_directives_before_accepting_peers() {
     let mut cluster = Cluster::of(3).await;
     let out = cluster.admit().await;
@@ -425,6 +428,7 @@ async fn new_site_takes_exclusions_from_the_state() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn new_nodes_vote_without_the_first_node() {
     let mut cluster = Cluster::of(3).await;
     let lost = cluster.running(0).id;
@@ -450,6 +454,7 @@ async fn new_nodes_vote_without_the_first_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn directive_arrives_after_interrupted_exchanges() {
     let mut cluster = Cluster::of(3).await;
     let (bringer, out) = (0, 1);

@@ -102,6 +102,7 @@ async fn found(node: &NodeHandle, finding: &VoterFinding, count: usize) -> Vec<S
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn lease_ends_only_without_renewals() {
     let (cluster, author, agent) = with_lease().await;
     let mut nonce = 0;
@@ -215,6 +216,7 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
 
 /// Otherwise a slow disk would delay the renewals of all clusters.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn voter_answers_renewals_while_it_writes_a_refusal() {
     let (cluster, _, agent) = with_lease().await;
     let Running { id, node, .. } = cluster.running(0);
@@ -266,6 +268,7 @@ async fn refusing(cluster: &Cluster) -> Vec<verbund_model::NodeId> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn leader_learns_of_a_followers_refusal_that_is_not_on_disk() {
     let (cluster, _, _) = with_lease().await;
     assert_eq!(refusing(&cluster).await, [], "a report must not cause a refusal");
@@ -319,6 +322,7 @@ async fn new_timings_do_not_bring_a_dead_site_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn restarted_voter_still_refuses_an_ended_lease() {
     let (mut cluster, _, agent) = with_lease().await;
     found(cluster.node(1), &ended(), 3).await;
@@ -348,6 +352,7 @@ async fn restarted_voter_still_refuses_an_ended_lease() {
 
 /// The state does not show this: the lease stays open, and the agent keeps asking.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn every_node_knows_whether_a_lease_is_held() {
     let (cluster, _, agent) = with_lease().await;
     let granted = agent.renewal(1, 1);

@@ -139,6 +139,7 @@ async fn federation_recovers_after_all_nodes_are_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn follower_behind_the_purged_log_gets_a_snapshot() {
     let timing = Timing { snapshot_entries: 200, kept_entries: 20, ..quick() };
     let mut cluster = Cluster::found_with(timing).await;
@@ -256,6 +257,7 @@ async fn joiner_gets_a_snapshot_and_becomes_a_voter() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn joiner_catches_up_under_heavy_writes() {
     let timing = Timing { snapshot_entries: 50, kept_entries: 10, ..quick() };
     let mut cluster = Cluster::found_with(timing).await;
@@ -278,6 +280,7 @@ async fn joiner_catches_up_under_heavy_writes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn interrupted_snapshot_resumes() {
     let timing = Timing { snapshot_entries: 50, kept_entries: 10, ..quick() };
     let mut cluster = Cluster::found_with(timing).await;
@@ -500,6 +503,7 @@ async fn watch_reports_each_change_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn minority_serves_only_stale_reads() {
     let mut cluster = Cluster::of(3).await;
     cluster.must(0, cluster.entry("known")).await;
@@ -602,6 +606,7 @@ async fn panic_in_a_background_task_stops_the_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn all_nodes_report_a_lagging_voter() {
     let cluster = Cluster::of(3).await;
     let (leader, deaf) = (cluster.leader().await, cluster.follower().await);
@@ -622,6 +627,7 @@ async fn all_nodes_report_a_lagging_voter() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn voter_that_misses_heartbeats_lags_without_a_write() {
     let cluster = Cluster::of(3).await;
     let deaf = cluster.follower().await;

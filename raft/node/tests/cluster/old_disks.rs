@@ -84,6 +84,7 @@ async fn restart_with_old_disk(cluster: &mut Cluster) -> (Gone, Gone, std::path:
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn node_with_an_old_disk_halts() {
     let mut cluster = Cluster::of(3).await;
     let (first, gone, newer) = restart_with_old_disk(&mut cluster).await;

@@ -147,6 +147,7 @@ fn lost(cluster: &Cluster, gone: &Gone, end: &LogEnd) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn next_generation_continues_from_the_longest_log() {
     let mut cluster = eight_sites().await;
     let (lost_voters, out, longer, shorter) = ([0, 1, 2], 2, 3, 4);
@@ -320,6 +321,7 @@ async fn next_generation_continues_from_the_longest_log() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn restarted_minority_of_sites_cannot_elect_a_leader() {
     let mut cluster = eight_sites().await;
     let gone = kill(&mut cluster, &[0, 1, 2, 3, 4, 5, 6, 7]).await;
@@ -364,6 +366,7 @@ async fn restarted_minority_of_sites_cannot_elect_a_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn generation_founded_twice_halts_both() {
     let mut cluster = Cluster::of(3).await;
     cluster.until_equal().await;
@@ -459,6 +462,7 @@ async fn malformed_statements_of_members_raise_no_alarm() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
 async fn learner_votes_only_after_it_has_applied_the_last_change_of_members() {
     let mut cluster = Cluster::found().await;
     cluster.admit().await;

@@ -3,8 +3,7 @@ use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::Algorithm;
 
 use super::*;
-use crate::cli::localise::typed_command;
-use crate::cli::{Cli, command};
+use crate::cli::{Cli, command, typed_command};
 
 fn words(line: &str) -> Vec<OsString> {
     std::iter::once("verbund").chain(line.split_whitespace()).map(OsString::from).collect()
@@ -150,18 +149,24 @@ fn completion_knows_old_names() {
 #[test]
 fn typed_commands_alone_parse_like_all_commands() {
     let renamed = RENAMED.iter().flat_map(|(old, new)| [*old, *new]);
-    let others = ["--context get status", "get sites --stale", "status get", "get --help"];
-    let (mut root, mut accepted) = (command(), 0);
+    let others = ["--context get status", "status get", "get --help", "get --nix", "-o nix get"];
+    let parse = |root: &mut Command, line| {
+        let arguments = rewritten(root, words(line));
+        root.try_get_matches_from_mut(arguments).map_err(|error| error.to_string())
+    };
+    let (mut root, mut compared) = (command(), 0);
 
     for line in renamed.chain(others) {
-        let mut typed = typed_command(&words(line));
-        let arguments = rewritten(&typed, words(line));
-        // A line that the typed commands reject is parsed again with all commands.
-        let Ok(matches) = typed.try_get_matches_from_mut(arguments) else { continue };
-
-        let arguments = rewritten(&root, words(line));
-        assert_eq!(matches, root.try_get_matches_from_mut(arguments).unwrap(), "{line}");
-        accepted += 1;
+        let Some(mut typed) = typed_command(&words(line)) else { continue };
+        assert_eq!(parse(&mut typed, line), parse(&mut root, line), "{line}");
+        compared += 1;
     }
-    assert!(accepted > 10, "only {accepted} lines were compared");
+    assert!(compared > RENAMED.len(), "only {compared} lines were compared");
+}
+
+#[test]
+fn main_help_and_unknown_commands_need_all_commands() {
+    for line in ["", "--help", "--help get", "gte sites", "capacity"] {
+        assert!(typed_command(&words(line)).is_none(), "{line}");
+    }
 }

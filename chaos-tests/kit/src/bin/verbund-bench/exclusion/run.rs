@@ -13,6 +13,7 @@ use verbund_identity::{Directive, SignedReceipt, add_signature};
 use verbund_keys::{AwsVerifier, KeyFile, Passphrase, Signer, SoftwareKey};
 use verbund_kit::cli::PASSPHRASE;
 use verbund_kit::{Author, Federation, Settings, until_async};
+use verbund_testbed::until_measured;
 use verbund_tls::LiveIdentity;
 
 use crate::exclusion::excluded::{Dialling, Streams};
@@ -154,7 +155,7 @@ async fn once(
             Ok(view)
         }
     };
-    let (view, _) = until_async("every site's receipt, and the record", MOST, complete).await?;
+    let (view, _) = until_measured("every site's receipt, and the record", MOST, complete).await?;
     let recorded = begun.elapsed();
     let receipts: Vec<SignedReceipt> = serde_json::from_value(view["receipts"].clone())?;
     let since = |millis: u64| Duration::from_millis(millis).saturating_sub(begun_at);
