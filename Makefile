@@ -47,7 +47,7 @@ endef
 
 # Each choice NAME is the target test-NAME.
 define e2e_choices
-Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault and its control, in at most 10 minutes.
+Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault and its control.
   long           the longest tests of the crates, and the links in the code's documentation (root); ONLY=TEXT
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  release 0.3 loses rows in the cases of data that protect them (root)
