@@ -11,6 +11,7 @@ import time
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
 SITES = "mitte", "nord", "sued"
+DEMO_PORTS = 31  # ten for each site, and one for the portal
 NAMED = "localhost"  # the host name in the certificates, beside 127.0.0.1
 
 
@@ -71,7 +72,7 @@ class Program:
 
 class Federation:
     def __init__(self, work, verbund):
-        self.work, self.verbund, self.first = work, verbund, free_ports(30)
+        self.work, self.verbund, self.first = work, verbund, free_ports(DEMO_PORTS)
         self.directory = work / "demo"
         self.running = {}
         self.environment = os.environ | {

@@ -147,7 +147,12 @@ def command_line(federation, name, port):
     home = home_of(federation, name, port)
     sites = federation.cli(name, "get", "sites", "-o", "name", **home).split()
     assert len(sites) == 3, sites
-    federation.cli(name, "apply", "-f", federation.directory / "entry.yaml", **home)
+
+    # The demo has applied its own entry already, so that one would not be written again.
+    entry, file = f"typed-{name}", federation.work / f"{name}.yaml"
+    file.write_text(fill((TREE / "deploy/demo/entry.yaml").read_text(), {"einfache-ablage": entry}))
+    federation.cli(name, "apply", "-f", file, **home)
+    federation.cli("sued", "get", "catalogue", entry)
     print(f"{name}: the command line reads and writes")
 
 
