@@ -7,7 +7,7 @@ export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
 .PHONY: help build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
-.PHONY: test test-system test-cluster check advisories chaos chaos-controls chaos-data chaos-application soak screenshots
+.PHONY: test test-models test-system test-cluster check advisories chaos chaos-controls chaos-data chaos-application soak screenshots
 .PHONY: system-programs deb image job-image chart sbom
 
 define help
@@ -17,10 +17,11 @@ Try
   make testbed          start SITES=2 sites with real clusters (root); POSTGRES=1 adds CloudNativePG; make testbed-down stops them
 
 Test
-  make test             run the quick tests, as any user; ONLY='TEXT ...' selects by name, also in the next two
+  make test             run the quick tests, as any user; ONLY='TEXT ...' selects by name, also in the next three
+  make test-models      run the large models and random histories, which only compute
   make test-system      run the other tests with real daemons, and those with Chromium, BIND, SoftHSM, rsync, Helm or a registry
   make test-cluster     run the tests that need Kubernetes or root; KUBERNETES=newest builds the newest version with Go
-  make check            run what CI runs: format, lints, the three tiers of tests, chaos, demo (root)
+  make check            run what CI runs: format, lints, the four tiers of tests, chaos, demo (root)
   make e2e WHAT=...     run end-to-end suites; SHORT=1 runs their short forms; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
   make chaos-controls   check that make chaos finds nine bugs that are put in on purpose (root)
@@ -153,6 +154,10 @@ clean-demo:
 test:
 	$(need) openssl
 	@.ci/test quick $(ONLY)
+
+test-models:
+	$(need)
+	@.ci/test models $(ONLY)
 
 system-programs: helm
 	$(need) openssl python3 python3-cryptography softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \

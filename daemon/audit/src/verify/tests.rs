@@ -134,7 +134,7 @@ fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn every_changed_byte_is_located() {
     let world = World::shared();
     let export = small(world);

@@ -143,7 +143,7 @@ fn copy_runs_again_after_a_fast_clock() {
 
 /// Refusals are from an older membership, or from the joint step.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn copy_runs_again_after_a_voter_is_replaced() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() };
     assert_heals(

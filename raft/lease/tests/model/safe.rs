@@ -29,7 +29,7 @@ fn few_commit(world: &World, action: &Action) -> bool {
 /// Voters crash at any moment, also while a refusal is written. Answers arrive late, in any order,
 /// or never.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn failover_is_safe_while_a_voter_crashes() {
     let left = Left { verdicts: 1, renewals: 2, crashes: 1, ..Left::default() };
     assert_safe(
@@ -40,7 +40,7 @@ fn failover_is_safe_while_a_voter_crashes() {
 
 /// The agent restarts, and the old process may keep running. A new generation is opened.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn failover_is_safe_while_the_agent_restarts() {
     let left = Left { verdicts: 1, renewals: 2, opens: 1, restarts: 1, ..Left::default() };
     assert_safe(
@@ -51,7 +51,7 @@ fn failover_is_safe_while_the_agent_restarts() {
 
 /// A voter refuses a generation, and the next one replaces it. Verdicts on both arrive late.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replacing_a_refused_generation_is_safe() {
     let left = Left { verdicts: 1, renewals: 2, opens: 1, ..Left::default() };
     assert_safe(
@@ -63,7 +63,7 @@ fn replacing_a_refused_generation_is_safe() {
 /// The agent keeps its lease across the replacement, while voters that have not seen it still grant
 /// the old generation.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn keeping_the_lease_across_a_replacement_is_safe() {
     let left = Left { verdicts: 1, renewals: 1, opens: 1, ..Left::default() };
     let only = |_: &World, action: &Action| !matches!(action, Action::Commit { quorum, .. } if quorum.nodes().count() > 2);
@@ -102,7 +102,7 @@ fn replacing_one_voter_is_safe() {
 
 /// A joint membership reaches some nodes, is truncated, and is proposed again by another leader.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn repeating_a_truncated_joint_step_is_safe() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() };
     let plan = vec![sets(&[&[0, 1, 2]]), sets(&[&[0, 1, 2], &[0, 1, 3]])];
@@ -121,7 +121,7 @@ fn repeating_a_truncated_joint_step_is_safe() {
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replacing_two_voters_is_safe() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() };
     let case = Case {
@@ -155,7 +155,7 @@ fn removing_and_adding_a_voter_is_safe() {
 /// A receipt or a verdict moves containers under guards. The stop is cancelled. The agent restarts,
 /// and the old process keeps running.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn relocation_is_safe_while_the_agent_restarts() {
     let left = Left { stops: 2, cancels: 1, asks: 1, renewals: 2, restarts: 1, ..Left::default() };
     assert_safe(
@@ -166,7 +166,7 @@ fn relocation_is_safe_while_the_agent_restarts() {
 
 /// The same while voters crash and catch up.
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn relocation_is_safe_while_voters_crash() {
     let left = Left { stops: 1, asks: 1, renewals: 2, restarts: 1, crashes: 2, ..Left::default() };
     assert_safe(

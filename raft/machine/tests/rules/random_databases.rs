@@ -276,7 +276,7 @@ pub fn setting(variable: &str) -> Option<u64> {
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn database_heals_and_loses_no_acknowledged_row() {
     let (first, runs) = (
         setting("VERBUND_SEED").unwrap_or(1),

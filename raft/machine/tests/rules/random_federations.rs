@@ -4,7 +4,7 @@
 //! return the same answers and end with the same hashes. At intervals and at the end, the sum of
 //! all events must equal the resources.
 //!
-//! `VERBUND_SEED=… VERBUND_CASES=… make test-system ONLY=random_federations`
+//! `VERBUND_SEED=… VERBUND_CASES=… make test-models ONLY=random_federations`
 //! runs other federations.
 
 mod generator;
@@ -37,19 +37,19 @@ const LEAST: [Least; 5] = [
 ];
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_format_1() {
     run(1);
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_format_5() {
     run(5);
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_the_latest_format() {
     run(FORMAT);
 }

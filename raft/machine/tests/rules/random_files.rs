@@ -250,7 +250,7 @@ fn run(seed: u64, without: Without) -> Result<usize, String> {
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn workload_heals_and_loses_no_file_before_the_reported_time() {
     let first = setting("VERBUND_SEED").unwrap_or(1);
     let runs = setting("VERBUND_CASES").map_or(40, |cases| cases.div_ceil(STEPS as u64));

@@ -5,7 +5,7 @@
 //! same answers and end with the same hashes. At intervals, a calm network must lead to running
 //! copies.
 //!
-//! `VERBUND_SEED=… VERBUND_CASES=… make test-system ONLY=random_placements`
+//! `VERBUND_SEED=… VERBUND_CASES=… make test-models ONLY=random_placements`
 //! runs other federations.
 
 pub mod calm;
@@ -24,19 +24,19 @@ const LEAST: [Least; 3] = [("accepted", 38, 1_000), ("refused", 9, 100), ("heali
 const CALM_INTERVAL: u64 = 200;
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_format_1() {
     run(1);
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_format_5() {
     run(5);
 }
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_the_latest_format() {
     run(FORMAT);
 }

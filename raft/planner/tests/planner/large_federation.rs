@@ -9,7 +9,7 @@ use crate::support::state::NOW;
 use verbund_planner::{check, plan_batch};
 
 #[test]
-#[ignore = "system: make test-system"]
+#[ignore = "models: make test-models"]
 fn places_100_000_workloads_within_limits() {
     let mut inventory = federation(250, 1000, false);
     let requests = fill(&mut inventory, 100_000, false);
