@@ -31,7 +31,7 @@ with open(f"{folder}/{name}.json") as file:
 payload = base64.b64decode(envelope["payload"]).replace(b'"title"', b'"titel"')
 damaged = Envelope.from_dict(envelope | {"payload": base64.b64encode(payload).decode()})
 refused = submit_envelope.sync_detailed(client=client, body=damaged)
-assert 400 <= refused.status_code < 500 and refused.parsed.detail, refused
+assert refused.status_code == 403 and refused.parsed.type_.endswith("bad-signature"), refused
 assert get_catalogue_entry.sync_detailed(name, client=client).status_code == 404
 
 done = submit_envelope.sync(client=client, body=Envelope.from_dict(envelope))
