@@ -292,7 +292,7 @@ test-rules: kubernetes
 	$(need) python3-venv $(call full,docker-registry git)
 	tools=$$(.ci/install/rule-tools) && CEL_GO=$$tools/bin/cel-go cargo test --locked --package verbund-rules defaults -- --nocapture
 	$(with_e2e)
-	$(e2e) rules --only $(rule_parts) --tools "$$(.ci/install/rule-tools)" \
+	tools=$$(.ci/install/rule-tools $(findstring images,$(rule_parts))) && $(e2e) rules --only $(rule_parts) --tools "$$tools" \
 	  $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/install/old-release 0.3)")
 
 test-charts: kubernetes helm $(call full,postgres)
