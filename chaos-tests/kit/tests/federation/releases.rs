@@ -106,13 +106,17 @@ impl Team {
 
     /// Waits until exactly these clusters are ready.
     fn until_ready(&self, wanted: &[&str]) -> Result<()> {
+        self.until_ready_clusters(|ready| ready == wanted)
+    }
+
+    fn until_ready_clusters(&self, are_wanted: impl Fn(&[&str]) -> bool) -> Result<()> {
         until_blocking("ready copies", PATIENCE, || {
             let copies = self.get("placement kfz")?["status"]["copies"].take();
             let all = copies.as_array().into_iter().flatten();
             let ready = all.filter(|copy| copy["role"] == "active" && copy["phase"] == "ready");
             let mut ready: Vec<&str> = ready.filter_map(|copy| copy["cluster"].as_str()).collect();
             ready.sort_unstable();
-            ensure!(ready == wanted, "{copies}");
+            ensure!(are_wanted(&ready), "{copies}");
             Ok(())
         })
     }
@@ -168,7 +172,9 @@ async fn next_job_repairs_what_a_killed_one_or_a_lost_site_has_left() -> Result<
     let mut job = team.begin("crash", "s2-1")?;
     team.0.lose(1)?;
     ensure!(job.wait(PATIENCE)?.code() == Some(3), "{}", job.log_tail());
-    team.until_ready(&["s3-1"])?;
+    ensure!(team.hold()? == json!(["s3-1"]));
+    // The lost copy keeps its last reported phase, which may be from before the release.
+    team.until_ready_clusters(|ready| ready.contains(&"s3-1"))?;
 
     team.0.bring_back(1).await?;
     team.expect(&team.release("start=3", "--one-by-one")?, 0, "updated")?;
