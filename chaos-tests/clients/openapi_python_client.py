@@ -32,6 +32,7 @@ payload = base64.b64decode(envelope["payload"]).replace(b'"title"', b'"titel"')
 damaged = Envelope.from_dict(envelope | {"payload": base64.b64encode(payload).decode()})
 refused = submit_envelope.sync_detailed(client=client, body=damaged)
 assert refused.status_code == 403 and refused.parsed.type_.endswith("bad-signature"), refused
+assert refused.parsed.detail, refused
 assert get_catalogue_entry.sync_detailed(name, client=client).status_code == 404
 
 done = submit_envelope.sync(client=client, body=Envelope.from_dict(envelope))
