@@ -20,5 +20,6 @@ upgrade-format-3 = Koordinatoren können Unterschriften für Anordnungen im Verb
 upgrade-format-4 = Koordinatoren können Nachweise anerkennen und zurückweisen, Ausnahmen beenden und Aufgaben stellen.
 upgrade-format-5 = Koordinatoren können mehrere Mitglieder auf einmal und befristet aussetzen, sich Namen geben und Katalogeinträge löschen. Benutzer können Störungen melden.
 upgrade-format-6 = Koordinatoren können einen Administrator für eine Organisation ernennen und Ausschlüsse füreinander versiegeln. Fachverfahren können eine Datenbank und DNS-Namen haben, die einem Failover folgen. Kunden können Dienste aus dem Katalog bestellen. Von da an schaltet eine Zustimmung alle Formate einer Version ein.
+upgrade-format-8 = In der Produktion ändert ein Job nur Manifeste, Secrets, Mengen und hold. Ein Fachverfahren behält seinen Kunden, bis die Zustimmung widerrufen ist. Eine Störung zu einer Schwachstelle schließt nur ein persönlicher Schlüssel.
 refusal-not-later-format = Format { $format } ist bereits eingeschaltet (in Kraft: { $current })
 refusal-unknown-format = dieser Knoten kennt Format { $format } nicht, nur Formate bis { $known }; bitte zuerst aktualisieren
