@@ -110,7 +110,7 @@ pub async fn run(options: &Options) -> Result<()> {
     }
     stay_away(&mut federation, &operator, &workloads).await.context("the control")?;
     update_agents(&mut federation, &workloads).await?;
-    announce_absence(&federation).context("the newest log format is on, but its command is refused")
+    announce_absence(&federation).context("all log formats are on, but a command is refused")
 }
 
 /// The replacement of all daemons, under load.
@@ -185,7 +185,7 @@ async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<Stri
 }
 
 /// Checks that the newest log format stays off while the daemon of `old` does not know it, and that
-/// its commands are refused.
+/// a command of a later format is refused.
 fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
     let name = &federation.sites[old].name;
     let refusal = federation
@@ -197,13 +197,16 @@ fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
         refusal.contains("cannot be switched on yet") && refusal.contains(&format!("({name})")),
         "{refusal}"
     );
+    println!("while {name} runs the earlier release, newer formats stay off");
 
+    // Format 8 has no new command for people.
+    if plan(federation, &[0, 5])?["switchedOn"].as_u64() >= Some(7) {
+        return Ok(());
+    }
     let refusal =
         announce_absence(federation).err().context("a command of a later format was accepted")?;
     ensure!(format!("{refusal:#}").contains("verbund federation upgrade"), "{refusal:#}");
-    println!(
-        "while {name} runs the earlier release, newer formats stay off, and their commands are refused"
-    );
+    println!("their commands are refused");
     Ok(())
 }
 
