@@ -24,7 +24,7 @@ Test
   make check            run what CI runs: format, lints, the four tiers of tests, chaos, demo (root)
   make e2e WHAT=...     run end-to-end suites; SHORT=1 runs their short forms; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
-  make chaos-controls   check that make chaos finds nine bugs that are put in on purpose (root)
+  make chaos-controls   check that make chaos finds ten bugs that are put in on purpose (root)
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
   make chaos-application
                         run them against a real application and its files (root); SEEDS=1,2 APP=dovecot|mediawiki

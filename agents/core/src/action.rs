@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{CopyPhase, DataReport, DatabaseReport};
+use verbund_model::resource::{CopyPhase, DataReport, DatabaseReport, StoredObject};
 
 use crate::content::Content;
-use crate::object::{Object, ObjectKey};
+use crate::deletion::Deletion;
+use crate::object::Object;
 
 /// The reason for an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,7 +65,7 @@ pub enum Act {
     /// Removes objects that the agent applied.
     Prune {
         /// In the order in which to remove them.
-        objects: Vec<ObjectKey>,
+        objects: Vec<Deletion>,
     },
     /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero
     /// pods, unless replicas may run.
@@ -98,6 +99,8 @@ pub enum Act {
     ReportDatabase { report: DatabaseReport },
     /// Reports on the copy's files to the federation.
     ReportData { report: DataReport },
+    /// Reports the workload's claims and kept objects to the federation.
+    ReportStored { objects: Vec<StoredObject> },
     /// Seals a Secret for the standby, and sends it to the federation.
     SealSecret {
         name: String,
@@ -124,6 +127,7 @@ impl Act {
                 | Self::Report { .. }
                 | Self::ReportDatabase { .. }
                 | Self::ReportData { .. }
+                | Self::ReportStored { .. }
                 | Self::SealSecret { .. }
         )
     }

@@ -57,6 +57,11 @@ fn namespace_body(facts: &Facts) -> Value {
             body["metadata"]["annotations"][name] = value.as_str().into();
         }
     }
+    if !facts.federation.is_empty() {
+        let annotations = &mut body["metadata"]["annotations"];
+        annotations[names::FEDERATION] = facts.federation.as_str().into();
+        annotations[names::FEDERATION_GENERATION] = facts.federation_generation.to_string().into();
+    }
     if facts.orphan {
         body["metadata"]["annotations"][names::ORPHAN] = "true".into();
     }

@@ -5,13 +5,20 @@
 //! with empty ones, or with those that an earlier copy left there. Only the owner knows whether
 //! that is enough.
 
+pub mod databases;
+
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 use verbund_model::Document;
 use verbund_model::resource::{ApiKind, Data, WorkloadSpec};
 
-use crate::files::volumes::of_stateful_set;
-use crate::names;
+use crate::files::volumes::{creates, of_stateful_set};
 use crate::object::{ObjectKey, declared};
+use crate::{manifest, names, pods};
+
+/// The kind of a volume claim.
+pub const KIND: &str = "PersistentVolumeClaim";
 
 /// The effect on an object's data when its workload moves to another cluster. The object's
 /// annotation [`names::DATA`] declares it.
@@ -24,7 +31,7 @@ pub enum Way {
 }
 
 impl Way {
-    /// All values of the annotation.
+    /// The values of the annotation, besides [`databases::FILES`].
     pub const ALL: [(&str, Self); 2] =
         [("disposable", Self::Disposable), ("replicated", Self::Replicated)];
 
@@ -44,8 +51,23 @@ pub struct Claim {
     pub way: Option<Way>,
 }
 
-/// Returns the objects of a workload that claim volumes, in the order of the manifests. The
-/// database and the volumes in `data` are left out, because they follow the workload.
+impl Claim {
+    /// Returns true if it is the claim with this name, or a StatefulSet that names its claims so.
+    #[must_use]
+    pub fn covers(&self, claim: &str) -> bool {
+        match self.object.split_once(' ') {
+            Some((KIND, name)) => name == claim,
+            Some(("StatefulSet", set)) => {
+                claim.rsplit_once('-').is_some_and(|(start, _)| start.ends_with(&format!("-{set}")))
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Returns the objects of a workload that claim volumes, in the order of the manifests, and then
+/// the claims that pods mount although the manifests lack them. The database and the volumes in
+/// `data` are left out, because they follow the workload.
 #[must_use]
 pub fn of(spec: &WorkloadSpec) -> Vec<Claim> {
     claims(&spec.manifests, spec.data.as_ref())
@@ -58,41 +80,79 @@ pub fn staying(spec: &WorkloadSpec) -> Vec<String> {
 }
 
 fn claims(manifests: &[Document], data: Option<&Data>) -> Vec<Claim> {
-    // Most workloads claim no volumes, and searching the text for a word is faster than parsing it.
-    let may = |document: &&Document| {
-        document.as_str().contains("olume") || document.as_str().contains("torage")
+    let all = bodies(manifests);
+    let stays = |body: &&Value| {
+        does_claim(&ObjectKey::kind_of(body), &body["spec"])
+            && !data.is_some_and(|data| follows(body, &all, data))
     };
-    let bodies = manifests.iter().filter(may).map(Document::to_value);
-    let mut found = Vec::new();
-    bodies.for_each(|body| find(&body, data, &mut found));
-    found
+    let own = all.iter().filter(stays).map(|body| Claim {
+        object: format!("{} {}", ObjectKey::kind_of(body).kind, name_of(body)),
+        way: Way::of(body),
+    });
+
+    let mounted = only_mounted(&all).into_iter();
+    let mounted = mounted.filter(|(name, _)| data.is_none_or(|data| !data.volumes.contains(*name)));
+    own.chain(mounted.map(|(name, way)| Claim { object: format!("{KIND} {name}"), way })).collect()
+}
+
+/// Returns the objects that may claim, mount or multiply volumes.
+fn bodies(manifests: &[Document]) -> Vec<Value> {
+    // Most workloads claim no volumes, and searching the text for a word is faster than parsing it.
+    const WORDS: [&str; 4] = ["olume", "torage", "laim", "scaleTargetRef"];
+    let may = |document: &&Document| WORDS.iter().any(|word| document.as_str().contains(word));
+    manifests.iter().filter(may).map(Document::to_value).flat_map(manifest::unfold).collect()
 }
 
 /// Returns true if all volumes of an object follow the workload.
-fn follows(body: &Value, data: &Data) -> bool {
+fn follows(body: &Value, all: &[Value], data: &Data) -> bool {
     match body["kind"].as_str() {
-        Some("PersistentVolumeClaim") => {
-            body["metadata"]["name"].as_str().is_some_and(|name| data.volumes.contains(name))
+        Some(KIND) => data.volumes.contains(name_of(body)),
+        Some("StatefulSet") => {
+            of_stateful_set(body, all).all(|(name, _)| data.volumes.contains(&name))
         }
-        Some("StatefulSet") => of_stateful_set(body).all(|(name, _)| data.volumes.contains(&name)),
         _ => data.database().is_some_and(|database| database.is_cluster(body)),
     }
 }
 
-fn find(body: &Value, data: Option<&Data>, found: &mut Vec<Claim>) {
-    let kind = body["kind"].as_str().unwrap_or_default();
-    if let Some(items) = body["items"].as_array().filter(|_| kind.ends_with("List")) {
-        return items.iter().for_each(|item| find(item, data, found));
+/// Returns the claims that pods mount, and that no object defines. Such a claim is declared if all
+/// objects that mount it declare their data.
+fn only_mounted(all: &[Value]) -> BTreeMap<&str, Option<Way>> {
+    let is_defined = |claim: &str| {
+        all.iter().any(|body| (is_claim(body) && name_of(body) == claim) || creates(body, claim))
+    };
+
+    let mut found = BTreeMap::new();
+    for body in all {
+        let volumes = items(&pod_spec(body)["volumes"]);
+        let names = volumes.filter_map(|one| one["persistentVolumeClaim"]["claimName"].as_str());
+        for name in names.filter(|name| !is_defined(name)) {
+            let way = found.entry(name).or_insert(Way::of(body));
+            *way = Way::of(body).min(*way);
+        }
     }
-    let name = body["metadata"]["name"].as_str().unwrap_or_default();
-    let key = ObjectKey::new(body["apiVersion"].as_str().unwrap_or_default(), kind, None, name);
-    if does_claim(&key.kind, &body["spec"]) && !data.is_some_and(|data| follows(body, data)) {
-        found.push(Claim { object: format!("{kind} {name}"), way: Way::of(body) });
-    }
+    found
+}
+
+fn name_of(body: &Value) -> &str {
+    body["metadata"]["name"].as_str().unwrap_or_default()
+}
+
+fn is_claim(body: &Value) -> bool {
+    body["apiVersion"] == "v1" && body["kind"] == KIND
+}
+
+/// Returns the `spec` of an object's pods, or `null`.
+fn pod_spec(body: &Value) -> &Value {
+    pods::template(&ObjectKey::kind_of(body), body)
+        .map_or(&Value::Null, |template| &template["spec"])
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
 }
 
 /// Returns true if an object of this kind, with this `spec`, claims volumes that outlive its pods.
-fn does_claim(kind: &ApiKind, spec: &Value) -> bool {
+pub(crate) fn does_claim(kind: &ApiKind, spec: &Value) -> bool {
     match (kind.group.as_str(), kind.kind.as_str()) {
         ("", "PersistentVolumeClaim") => true,
         ("apps", "StatefulSet") => is_given(&spec["volumeClaimTemplates"]),
@@ -108,7 +168,9 @@ pub(crate) fn is_custom(group: &str) -> bool {
 /// Returns true if a custom resource requests storage anywhere. Operators have no common schema for
 /// that, but use these field names.
 fn names_storage(value: &Value) -> bool {
-    const FIELDS: [&str; 5] = [
+    const FIELDS: [&str; 7] = [
+        "claimName",
+        "existingClaim",
         "storage",
         "storageClass",
         "storageClassName",
@@ -117,9 +179,11 @@ fn names_storage(value: &Value) -> bool {
     ];
     match value {
         Value::Object(fields) => fields.iter().any(|(name, value)| {
+            // Zalando's PostgreSQL needs only `volume.size`.
+            let requests = (FIELDS.contains(&name.as_str()) && is_given(value))
+                || (name == "volume" && is_given(&value["size"]));
             // A volume below `ephemeral` is deleted with its pod.
-            name != "ephemeral"
-                && (FIELDS.contains(&name.as_str()) && is_given(value) || names_storage(value))
+            name != "ephemeral" && (requests || names_storage(value))
         }),
         Value::Array(items) => items.iter().any(names_storage),
         _ => false,
@@ -214,6 +278,52 @@ mod tests {
         let listed = found(&[json!({ "apiVersion": "v1", "kind": "List", "items": all })]);
         let ways: Vec<Option<Way>> = listed.into_iter().map(|(_, way)| way).collect();
         assert_eq!(ways, [Some(Way::Disposable), Some(Way::Replicated), None, None]);
+    }
+
+    #[test]
+    fn finds_the_volume_of_zalandos_postgresql() {
+        let spec = json!({ "teamId": "acid", "volume": { "size": "1Gi" } });
+        let database = object("acid.zalan.do/v1", "postgresql", &spec);
+        assert_eq!(found(&[database]), [("postgresql x".to_owned(), None)]);
+    }
+
+    #[test]
+    fn mounted_claim_is_declared_by_the_objects_that_mount_it() {
+        let user = |way: Option<&str>| {
+            let volumes = json!([{ "name": "v", "persistentVolumeClaim": { "claimName": "x" } }]);
+            let spec = json!({ "template": { "spec": { "volumes": volumes } } });
+            let mut body = object("apps/v1", "Deployment", &spec);
+            body["metadata"]["annotations"] = json!({ names::DATA: way });
+            body
+        };
+        let claim = |way| [("PersistentVolumeClaim x".to_owned(), way)];
+        let disposable = || user(Some("disposable"));
+
+        assert_eq!(found(&[user(None)]), claim(None));
+        assert_eq!(found(&[user(Some(databases::FILES))]), claim(None));
+        assert_eq!(found(&[disposable()]), claim(Some(Way::Disposable)));
+        assert_eq!(found(&[user(None), disposable()]), claim(None));
+        // A claim of the manifests has its own annotation.
+        assert_eq!(found(&[disposable(), object("v1", KIND, &json!({}))]), claim(None));
+    }
+
+    #[test]
+    fn autoscaled_set_follows_only_with_all_its_claims() {
+        let templates = json!({ "volumeClaimTemplates": [{ "metadata": { "name": "data" } }] });
+        let staying = |target: &str, listed: &[&str]| {
+            let scaler = json!({ "scaleTargetRef": { "kind": "StatefulSet", "name": target }, "maxReplicas": 2 });
+            let all = [
+                object("apps/v1", "StatefulSet", &templates),
+                object("autoscaling/v2", "HorizontalPodAutoscaler", &scaler),
+            ];
+            let volumes = listed.iter().map(|name| (*name).to_owned()).collect();
+            let documents = all.map(|body| Document::from_value(&body).unwrap());
+            claims(&documents, Some(&Data { volumes, ..Data::default() })).len()
+        };
+
+        assert_eq!(staying("x", &["data-x-0"]), 1);
+        assert_eq!(staying("x", &["data-x-0", "data-x-1"]), 0);
+        assert_eq!(staying("other", &["data-x-0"]), 0);
     }
 
     #[test]

@@ -12,6 +12,7 @@ use verbund_model::resource::Data;
 
 use crate::action::{Act, Why};
 use crate::content::Content;
+use crate::deletion::Deletion;
 use crate::desired::{DesiredCopy, DesiredData, DesiredSecret, SecretContent};
 use crate::names;
 use crate::object::{Object, ObjectKey, Origin, owner};
@@ -58,7 +59,8 @@ impl<'a> Copied<'a> {
             let metadata = json!({ "name": self.name, "labels": owner(copy.workload.as_str()) });
             let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": r#type, "data": data });
             let labelled = Arc::new(Object::seal(object.key.clone(), Origin::Manifest, body));
-            let acts = [Act::Apply { object: labelled }, Act::Prune { objects: vec![object.key] }];
+            let objects = Vec::from_iter(Deletion::to_replace(&object));
+            let acts = [Act::Apply { object: labelled }, Act::Prune { objects }];
             return acts.map(|act| (act, Why::Immutable)).into();
         }
 

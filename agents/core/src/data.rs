@@ -1,15 +1,16 @@
-//! Objects of a workload in a cluster that may hold data. They stay when the workload moves, until
-//! its owner requests their removal.
+//! Objects of a workload in a cluster that may hold data, as users see them.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::WorkloadName;
+use verbund_model::resource::Usage;
 
 use crate::facts::Facts;
 use crate::names;
 use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy};
+use crate::stored::Stock;
 use crate::{base, pods};
 
 /// The objects in a workload's namespace that may contain data.
@@ -46,6 +47,10 @@ pub struct DataObject {
     pub phase: Option<String>,
     /// Time at which the object was created (RFC 3339, by the cluster's clock).
     pub created: Option<String>,
+    /// Whether the workload uses the object. Absent unless it was asked for, and while the agent
+    /// does not know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usage: Option<Usage>,
 }
 
 impl WorkloadData {
@@ -57,6 +62,12 @@ impl WorkloadData {
         let facts = match &observed.namespace {
             NamespaceState::Ours(namespace) => Some(Facts::read(&namespace.live)),
             NamespaceState::Terminating { .. } => None,
+            // Volumes and definitions (CRDs) outlive the namespace.
+            NamespaceState::Absent
+                if observed.objects.keys().any(|key| pods::is_storage(&key.kind)) =>
+            {
+                None
+            }
             NamespaceState::Absent | NamespaceState::Foreign => return None,
         };
         let quota = base::quota_key(workload.as_str());
@@ -80,6 +91,24 @@ impl WorkloadData {
             },
             objects,
         })
+    }
+
+    /// Adds the usage of each claim, and marks or adds the other objects that are kept.
+    #[must_use]
+    pub fn with_usage(mut self, stock: &Stock) -> Self {
+        for (key, live) in stock.kept() {
+            if !self.objects.iter().any(|one| one.kind == key.kind.kind && one.name == key.name) {
+                self.objects.push(other(&key.kind.kind, live));
+            }
+        }
+        for object in &mut self.objects {
+            object.usage = stock.usage(&object.kind, &object.name);
+        }
+
+        self.objects
+            .retain(|object| object.kind != "PersistentVolumeClaim" || object.usage.is_some());
+        self.objects.sort();
+        self
     }
 }
 
@@ -109,6 +138,7 @@ fn other(kind: &str, live: &Value) -> DataObject {
         class: None,
         phase: text(&live["status"]["phase"]),
         created: text(&live["metadata"]["creationTimestamp"]),
+        usage: None,
     }
 }
 
@@ -175,6 +205,7 @@ mod tests {
             class: None,
             phase: text("healthy"),
             created: None,
+            usage: None,
         };
         let claim = DataObject {
             kind: "PersistentVolumeClaim".to_owned(),
@@ -183,6 +214,7 @@ mod tests {
             class: text("fast"),
             phase: text("Bound"),
             created: text("2026-11-01T00:00:00Z"),
+            usage: None,
         };
         assert_eq!(data.objects, [database, claim]);
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
     Amounts, ApiKind, Data, DataCopy, DatabaseCheck, FenceLevel, Lag, Mode, Postgres, Replication,
-    Stuck, WalEnd, WorkloadSpec,
+    StoredObject, Stuck, WalEnd, WorkloadSpec,
 };
 use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
@@ -24,8 +24,8 @@ pub enum DesiredRole {
     Stopping,
     /// Remove it, because the federation has no copy here.
     Gone {
-        /// True if the workload itself was deleted. Then everything is removed. Otherwise its
-        /// namespace stays, with all objects that may hold data.
+        /// True if the log knows that the workload itself was deleted. Then its namespace is
+        /// removed, too, unless it contains data.
         deleted: bool,
     },
 }
@@ -64,6 +64,14 @@ pub struct DesiredCopy {
     /// `None` from a daemon of an earlier release, and for an agent of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release: Option<Release>,
+    /// What the log knows about the workload's data in this cluster. `None` if it accepts no report
+    /// about that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stored: Option<Vec<StoredObject>>,
+    /// The excluded organisations. Only their workloads are handed over. `None` from a daemon of an
+    /// earlier release, and for an agent of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub excluded: Option<Arc<[OrgName]>>,
 }
 
 /// The version that a copy should run.
@@ -165,6 +173,19 @@ impl DesiredCopy {
         matches!(self.mode, Mode::Exclusive { .. })
     }
 
+    /// Returns false if [`Self::organisation`] is only that of the site. Daemons of earlier releases
+    /// send that for a deleted workload.
+    pub(crate) fn names_owner(&self) -> bool {
+        self.excluded.is_some() || self.role != (DesiredRole::Gone { deleted: true })
+    }
+
+    /// Returns false between the command that creates a workload and the one that adds its
+    /// manifests.
+    #[must_use]
+    pub fn has_manifests(&self) -> bool {
+        !self.manifests.is_empty() || !self.sealed_manifests.is_empty()
+    }
+
     /// Returns the copy for an agent of a release without databases, if it needs another one.
     #[must_use]
     pub fn without_database(&self) -> Option<Self> {
@@ -173,14 +194,17 @@ impl DesiredCopy {
         Some(Self { database: None, ..self.too_new(name) })
     }
 
-    /// An older agent would reject the whole desired state. With manifests that it cannot open, it
-    /// changes no object of this workload, and reports the reason.
+    /// An older agent would reject the whole desired state.
     fn too_new(&self, name: SecretName) -> Self {
-        let content = SecretContent::Closed {
-            reason: "this agent is too old for spec.data; update it".to_owned(),
-        };
+        Self { data: None, ..self.closed(name, "this agent is too old for spec.data; update it") }
+    }
+
+    /// Returns the copy with manifests that no agent can open. So it changes no object of this
+    /// workload, and reports the reason.
+    pub(crate) fn closed(&self, name: SecretName, reason: &str) -> Self {
+        let content = SecretContent::Closed { reason: reason.to_owned() };
         let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
-        Self { data: None, sealed_manifests, ..self.clone() }
+        Self { sealed_manifests, ..self.clone() }
     }
 
     /// Returns the copy for an agent of a release that neither measures databases nor copies files,

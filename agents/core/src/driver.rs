@@ -13,6 +13,7 @@ use verbund_model::resource::{ApiKind, Observation, Postgres};
 use verbund_rules::{Image, Problem, TrustedKey};
 
 use crate::answers::ImageQuestion;
+use crate::deletion::Deletion;
 use crate::dry_run::TryOutcome;
 use crate::images::ImageAnswers;
 use crate::mirror::MirrorAnswers;
@@ -144,12 +145,12 @@ pub trait Driver: Send + Sync + 'static {
         object: &Object,
     ) -> impl Future<Output = Result<(TryOutcome, Vec<String>), Self::Error>> + Send;
 
-    /// Deletes an object if it has the owner's label of this workload, and its dependents in the
-    /// background. Succeeds if the object does not exist.
+    /// Deletes an object, and its dependents in the background. It must have the owner's label of
+    /// this workload, unless [`Deletion::may_lack_label`]. Succeeds if the object does not exist.
     fn delete(
         &self,
         workload: &WorkloadName,
-        key: &ObjectKey,
+        deletion: &Deletion,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
     /// Returns true if an apply failed because the object must be recreated to change it.
@@ -163,9 +164,9 @@ pub trait Driver: Send + Sync + 'static {
     fn make_way(
         &self,
         workload: &WorkloadName,
-        key: &ObjectKey,
+        deletion: &Deletion,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
-        self.delete(workload, key)
+        self.delete(workload, deletion)
     }
 
     /// Deletes all pods in a workload's namespace that are not terminating yet, with a grace period
@@ -279,5 +280,5 @@ pub trait Driver: Send + Sync + 'static {
 /// Returns the observed state of a workload without any objects in the cluster.
 #[must_use]
 pub fn nothing() -> Arc<ObservedCopy> {
-    Arc::new(ObservedCopy::default())
+    Arc::new(ObservedCopy { claims: Some(Vec::new()), ..ObservedCopy::default() })
 }

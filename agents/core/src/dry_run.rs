@@ -14,7 +14,8 @@ use crate::facts::Facts;
 use crate::manifest::Unfit;
 use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy};
-use crate::reconcile::{OwnObjects, conflict};
+use crate::own_objects::OwnObjects;
+use crate::reconcile::conflict;
 use crate::render::{Context, DesiredObject, render};
 use crate::requests::AgentRequest;
 use crate::settings::Settings;
@@ -89,6 +90,8 @@ impl ServerDryRun {
             sealed_manifests: there.map(|copy| copy.sealed_manifests.clone()).unwrap_or_default(),
             amounts: spec.requirements.amounts.clone(),
             release: None,
+            stored: None,
+            excluded: there.and_then(|copy| copy.excluded.clone()),
         }
     }
 }
@@ -149,8 +152,7 @@ pub fn expected_objects(asked: &ServerDryRun, manifests: Vec<Value>) -> Vec<Valu
 
     let mut pods = Vec::new();
     for body in manifests {
-        let text = |field: &str| body[field].as_str().unwrap_or_default();
-        let kind = ObjectKey::new(text("apiVersion"), text("kind"), None, "").kind;
+        let kind = ObjectKey::kind_of(&body);
         pods.extend(pods::sample(&kind, &body).map(with_default_requests));
         if !matches!(kind.to_string().as_str(), "v1/Pod" | "v1/Namespace") {
             all.push(body);

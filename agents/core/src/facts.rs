@@ -3,15 +3,36 @@
 
 use serde_json::Value;
 use verbund_model::resource::{FenceLevel, Mode};
+use verbund_model::{FederationId, OrgName};
 
 use crate::desired::DesiredCopy;
 use crate::names;
+
+/// The federation in which an agent has registered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Membership {
+    pub federation: FederationId,
+    pub generation: u32,
+}
+
+/// The owner of a namespace that has the name of a copy's workload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Owner {
+    /// The copy's own organisation.
+    Copy,
+    OtherOrganisation,
+    OtherFederation,
+}
 
 /// The labels and annotations that an agent writes to a namespace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Facts {
     pub workload: String,
     pub organisation: String,
+    /// The id of the federation. Empty if an agent of release 0.4 or earlier wrote the namespace.
+    pub federation: String,
+    /// The federation generation in which the log last confirmed the organisation.
+    pub federation_generation: u64,
     /// The last epoch that was activated here. It never decreases.
     pub epoch: u64,
     /// The last epoch with a receipt that it has stopped, or 0 if there is none.
@@ -26,8 +47,8 @@ pub struct Facts {
     pub fenced: bool,
     /// True if replicas may start although the namespace is fenced.
     pub standby: bool,
-    /// True if a recovery has lost the workload. The log then does not keep its name for its
-    /// organisation.
+    /// True if the workload was deleted, or a recovery has lost it. Another organisation may then
+    /// have its name.
     pub orphan: bool,
     /// The start commands of images (see `images`). Empty if none are recorded.
     pub images: String,
@@ -49,6 +70,8 @@ impl Facts {
         Self {
             workload: copy.workload.to_string(),
             organisation: copy.organisation.to_string(),
+            federation: String::new(),
+            federation_generation: 0,
             epoch: copy.epoch,
             stopped: 0,
             generation: copy.generation,
@@ -75,6 +98,8 @@ impl Facts {
         Self {
             workload: text("labels", names::WORKLOAD),
             organisation: text("annotations", names::ORGANISATION),
+            federation: text("annotations", names::FEDERATION),
+            federation_generation: number(names::FEDERATION_GENERATION),
             epoch: number(names::EPOCH),
             stopped: number(names::STOPPED_EPOCH),
             generation: number(names::GENERATION),
@@ -85,6 +110,38 @@ impl Facts {
             orphan: metadata["annotations"][names::ORPHAN] == "true",
             images: text("annotations", names::IMAGES),
             mirror: text("annotations", names::MIRROR),
+        }
+    }
+
+    /// Records the federation whose log has confirmed these facts.
+    pub(crate) fn within(self, membership: Option<Membership>) -> Self {
+        let Some(Membership { federation, generation }) = membership else { return self };
+        Self {
+            federation: federation.to_string(),
+            federation_generation: generation.into(),
+            ..self
+        }
+    }
+
+    /// Returns whose namespace this is. Within one federation generation, the organisation of a
+    /// workload changes only by a handover, which includes the data.
+    #[must_use]
+    pub fn owner(&self, copy: &DesiredCopy, membership: Option<Membership>) -> Owner {
+        let present = self.clone().within(membership);
+        if !self.federation.is_empty() && self.federation != present.federation {
+            return Owner::OtherFederation;
+        }
+
+        // An earlier release may have handed the workload over, and recorded no federation.
+        let is_own = |organisation: &OrgName| self.organisation == organisation.as_str();
+        let was_excluded =
+            self.federation.is_empty() && copy.excluded.iter().any(|all| all.iter().any(is_own));
+        let is_handed_over = !self.orphan && (*self == present || was_excluded);
+
+        if is_own(&copy.organisation) || is_handed_over || !copy.names_owner() {
+            Owner::Copy
+        } else {
+            Owner::OtherOrganisation
         }
     }
 

@@ -13,7 +13,8 @@
 //!   fenced.
 //! - An epoch is never applied after a later one, or after a receipt that it has stopped (lease.md
 //!   11).
-//! - Only objects with the owner's label are changed or removed.
+//! - Only objects with the owner's label are changed or removed, and claims that an order names.
+//! - Nothing is deleted without a [`Deletion`]. Absence from the desired state permits none of data.
 //!
 //! **Never in this crate**: tokio, clocks, randomness, files, the network or Kubernetes clients.
 //! The trait [`Driver`] only declares what a driver can do.
@@ -33,14 +34,17 @@ pub mod guard;
 pub mod object;
 
 pub mod content;
-
-pub mod action;
-
-mod copied;
-
 pub mod observed;
 pub mod pods;
 pub mod role;
+
+pub mod deletion;
+
+pub mod action;
+pub mod older;
+
+mod copied;
+
 pub mod secret;
 
 pub mod manifest;
@@ -51,6 +55,11 @@ pub mod base;
 pub mod files;
 
 pub mod claims;
+mod own_objects;
+
+mod hold;
+
+pub mod stored;
 
 pub mod images;
 
@@ -75,19 +84,20 @@ mod samples;
 pub use action::{Act, Action, Why};
 pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
+pub use deletion::{Clearing, Deletion};
 pub use desired::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
     Measuring, Release, SealedCopy, SecretContent, SecretText,
 };
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured, ObjectPage};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
-pub use facts::Facts;
+pub use facts::{Facts, Membership, Owner};
 pub use images::{ImageAnswers, ImageConfig, ImageNeeds, Images};
 pub use manifest::Cluster;
 pub use mirror::{Mirror, MirrorAnswers, MirrorNeeds};
 pub use object::{Object, ObjectKey, Origin, Scope, Scopes};
 pub use observed::{NamespaceState, Observed, ObservedCopy, ObservedObject, ObservedPod, Since};
-pub use question::{AgentAnswer, Clearing, Question};
+pub use question::{AgentAnswer, Question};
 pub use reconcile::{Given, Right, keys, reconcile};
 pub use render::Context;
 pub use rollout::Rollout;

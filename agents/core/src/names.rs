@@ -21,8 +21,13 @@ pub const EPOCH: &str = "verbund.de/epoch";
 pub const STOPPED_EPOCH: &str = "verbund.de/stopped-epoch";
 /// Annotation of the namespace: the organisation.
 pub const ORGANISATION: &str = "verbund.de/organisation";
-/// Annotation of the namespace: `true` if the log does not know its workload, because a recovery
-/// has lost it.
+/// Annotation of the namespace: the id of the federation.
+pub const FEDERATION: &str = "verbund.de/federation";
+/// Annotation of the namespace: the federation generation in which the log last confirmed its
+/// organisation.
+pub const FEDERATION_GENERATION: &str = "verbund.de/federation-generation";
+/// Annotation of the namespace: `true` if the log does not have its workload, because it was
+/// deleted, or a recovery has lost it.
 pub const ORPHAN: &str = "verbund.de/orphan";
 /// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel
 /// workload.
@@ -51,7 +56,7 @@ pub const TAKE_OVER: &str = "verbund.de/take-over";
 /// Annotation on an object in a manifest: `false` keeps it when it leaves the manifest.
 pub const PRUNE: &str = "verbund.de/prune";
 /// Annotation on an object in a manifest: with `true`, the agent may delete and recreate the object
-/// if it cannot be changed in place.
+/// if it cannot be changed in place, unless that may delete data.
 pub const REPLACE: &str = "verbund.de/replace";
 /// Annotation on an object in a manifest: comma-separated fields that other programs write, such as
 /// `spec.replicas` or the JSON pointer `/metadata/annotations/example.de~1x`. The manifest's value
@@ -64,7 +69,7 @@ pub const CLUSTERS: &str = "verbund.de/clusters";
 /// agent does not change its objects. If the lease is lost, it still fences them.
 pub const PAUSED: &str = "verbund.de/paused";
 /// Annotation on an object in a manifest that claims volumes: what happens to their data when the
-/// workload moves. `claims::Way` lists the values.
+/// workload moves. `claims::Way` lists the values, except `claims::databases::FILES`.
 pub const DATA: &str = "verbund.de/data";
 /// Annotation on an object in a manifest, and label of its pods: whether it exists at the active
 /// copy, at the standby, or at both. `role::Role` lists the values.
@@ -72,6 +77,8 @@ pub const ROLE: &str = "verbund.de/role";
 /// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's
 /// `Replication`.
 pub const LINEAGE: &str = "verbund.de/lineage";
+/// Annotation of a database's `Cluster`: the log index at which that `Replication` began.
+pub const BEGAN: &str = "verbund.de/replication-began";
 /// Annotation of a database's `Cluster`: the manifest from which it was made, as JSON.
 pub const MANIFEST: &str = "verbund.de/manifest";
 /// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last

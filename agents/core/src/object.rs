@@ -51,6 +51,12 @@ impl ObjectKey {
         Self { kind, namespace: namespace.map(str::to_owned), name: name.to_owned() }
     }
 
+    /// Returns the kind that a body names.
+    pub(crate) fn kind_of(body: &Value) -> ApiKind {
+        let text = |field: &str| body[field].as_str().unwrap_or_default();
+        Self::new(text("apiVersion"), text("kind"), None, "").kind
+    }
+
     /// Returns group, kind, namespace and name, which identify an object in every API version.
     #[must_use]
     pub fn identity(&self) -> (&str, &str, Option<&str>, &str) {

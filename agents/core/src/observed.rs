@@ -101,6 +101,9 @@ pub struct ObservedCopy {
     /// Kinds whose objects could not be read, each with the reason. A broken webhook or aggregated
     /// API must not block other kinds.
     pub unread: BTreeMap<ApiKind, String>,
+    /// The bodies of all volume claims in its namespace, also of those without the owner's label.
+    /// `None` if they could not be read.
+    pub claims: Option<Vec<Arc<Value>>>,
 }
 
 impl ObservedCopy {

@@ -47,6 +47,18 @@ pub fn sample(kind: &ApiKind, body: &Value) -> Option<Value> {
     Some(pod)
 }
 
+/// Returns the names of the claims that the pods of an object mount.
+pub(crate) fn claims<'a>(
+    kind: &ApiKind,
+    body: &'a Value,
+) -> impl Iterator<Item = &'a str> + use<'a> {
+    let volumes = template(kind, body).and_then(|template| template["spec"]["volumes"].as_array());
+    volumes
+        .into_iter()
+        .flatten()
+        .filter_map(|one| one["persistentVolumeClaim"]["claimName"].as_str())
+}
+
 pub fn template_mut<'a>(kind: &ApiKind, body: &'a mut Value) -> Option<&'a mut Value> {
     let path = template_path(kind)?;
     path.iter().try_fold(body, |value, field| value.get_mut(*field)).filter(|t| t.is_object())
@@ -126,14 +138,15 @@ pub(crate) fn is_protected(body: &Value) -> bool {
     let annotations = &body["metadata"]["annotations"];
     let of_argo = annotations["argocd.argoproj.io/sync-options"].as_str().unwrap_or_default();
 
-    annotations[names::PRUNE] == "false"
+    // A misspelled value must not delete.
+    annotations[names::PRUNE].as_str().is_some_and(|value| value != "true")
         || annotations["helm.sh/resource-policy"] == "keep"
         || annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled"
         || of_argo.split(',').any(|option| matches!(option.trim(), "Prune=false" | "Prune=confirm"))
 }
 
-/// Returns true if an object that cannot be changed in place may be deleted and recreated. That is
-/// the case if neither pods nor data depend on it, or if its manifest allows it.
+/// Returns true if an object that cannot be changed in place should be recreated. That is the case
+/// if neither pods nor data depend on it, or if its manifest asks for it.
 #[must_use]
 pub fn may_be_made_anew(object: &Object) -> bool {
     let kind = &object.key.kind;
@@ -190,8 +203,7 @@ pub(crate) fn unmark(manifest: &mut Value) {
 }
 
 fn containers_of(manifest: &mut Value) -> impl Iterator<Item = &mut Value> {
-    let text = |field: &str| manifest[field].as_str().unwrap_or_default().to_owned();
-    let kind = ObjectKey::new(&text("apiVersion"), &text("kind"), None, "").kind;
+    let kind = ObjectKey::kind_of(manifest);
     template_mut(&kind, manifest).into_iter().flat_map(containers_mut)
 }
 

@@ -6,6 +6,7 @@
 //! the log from samples.
 
 mod backups;
+pub(crate) mod certificates;
 mod commits;
 mod fields;
 mod image;
@@ -137,10 +138,12 @@ impl<'a> Database<'a> {
         else {
             return Local::Absent;
         };
-        let lineage = live["metadata"]["annotations"][names::LINEAGE]
-            .as_str()
-            .and_then(|text| text.parse().ok());
-        match lineage {
+        let number = |name| live["metadata"]["annotations"][name].as_str()?.parse::<u64>().ok();
+
+        // A recovery repeats log indexes, so a lineage counts only within its replication. Earlier
+        // releases did not record that.
+        let is_of_log = number(names::BEGAN).is_none_or(|began| began == log.began);
+        match number(names::LINEAGE).filter(|_| is_of_log) {
             Some(lineage)
                 if lineage == log.lineage && (self.is_primary() || !self.is_promoted()) =>
             {

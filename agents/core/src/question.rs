@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use verbund_model::{ClusterName, WorkloadName};
+use verbund_model::WorkloadName;
 
 use crate::data::WorkloadData;
+use crate::deletion::Clearing;
 use crate::driver::{ClusterEvent, LogLine, LogQuery};
 use crate::dry_run::{ServerDryRun, TriedObject};
 use crate::rollout::Rollout;
@@ -22,27 +23,15 @@ pub enum Question {
     Events(WorkloadName),
     /// Asks for a workload's objects that may contain data, also after its copy has moved away.
     Data(WorkloadName),
-    /// Orders the agent to delete what a former copy left. The agent answers with the objects that
+    /// Like `data`, and also asks which of the objects are in use.
+    Stored(WorkloadName),
+    /// Orders the agent to delete kept data. The agent answers with the objects that
     /// it found.
     Clear(Clearing),
     /// Asks how the cluster's API server would answer if a workload were applied.
     DryRun(Box<ServerDryRun>),
     /// Asks which version the active copy runs, and whether that is ready.
     Rollout(WorkloadName),
-}
-
-/// An order to delete what a former copy left in a cluster. The caller signs all fields. So no site
-/// can redirect the order to another cluster, and it cannot be used again for a later copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Clearing {
-    /// Name of the workload.
-    pub workload: WorkloadName,
-    /// Name of the cluster.
-    pub cluster: ClusterName,
-    /// Last epoch of the workload. The order becomes void when the workload is activated again in
-    /// any cluster.
-    pub epoch: u64,
 }
 
 /// An agent's answer to a [`Question`].
@@ -69,7 +58,10 @@ impl Question {
     pub const fn workload(&self) -> &WorkloadName {
         match self {
             Self::Logs(query) => &query.workload,
-            Self::Events(workload) | Self::Data(workload) | Self::Rollout(workload) => workload,
+            Self::Events(workload)
+            | Self::Data(workload)
+            | Self::Stored(workload)
+            | Self::Rollout(workload) => workload,
             Self::Clear(clearing) => &clearing.workload,
             Self::DryRun(dry_run) => &dry_run.workload.name,
         }
@@ -82,7 +74,9 @@ impl Question {
             Self::Logs(_) => "logs",
             Self::Events(_) => "events",
             Self::Data(_) => "data",
-            Self::Clear(_) => "clear",
+            Self::Stored(_) => "stored",
+            Self::Clear(clearing) if clearing.objects.is_empty() => "clear",
+            Self::Clear(_) => "clearObjects",
             Self::DryRun(_) => "dryRun",
             Self::Rollout(_) => "rollout",
         }
@@ -92,7 +86,7 @@ impl Question {
     /// are asked, too.
     #[must_use]
     pub const fn is_about_remains(&self) -> bool {
-        matches!(self, Self::Data(_) | Self::Clear(_))
+        matches!(self, Self::Data(_) | Self::Stored(_) | Self::Clear(_))
     }
 
     /// Returns true if the workload does not need to exist yet.

@@ -5,28 +5,27 @@ mod activate;
 mod data;
 mod database;
 mod fence;
-mod hold;
-mod own_objects;
+mod gone;
 mod stuck;
 
 use std::collections::BTreeSet;
 
 use verbund_model::WorkloadName;
-use verbund_model::resource::CopyPhase;
+use verbund_model::resource::{CopyPhase, StoredObject};
 
 use crate::action::{Act, Action, Why};
+use crate::deletion::Deletion;
 use crate::desired::{DesiredCopy, DesiredRole};
-use crate::facts::Facts;
+use crate::facts::{Facts, Membership, Owner};
 use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy, ObservedPod};
 use crate::readiness::with_trouble;
 use crate::render::{Context, render};
-use crate::{base, files, names, pods, postgres, secret};
+use crate::stored::Stock;
+use crate::{base, files, names, postgres, secret};
 
 pub(crate) use activate::conflict;
 pub use fence::{SETTLE, has_stopped, is_quiet};
-pub(crate) use hold::{is_held, is_paused};
-pub(crate) use own_objects::OwnObjects;
 
 /// How long a copy that has stopped waits until the log has its last Secrets, in milliseconds. The log
 /// drops a Secret for which it has no room, and then lets no move go on.
@@ -58,6 +57,8 @@ pub struct Given {
     /// the one before which guards have stopped everything. The namespace may record a later one.
     /// Of earlier epochs, only observed pods can still run.
     pub floor: u64,
+    /// `None` until the agent has registered.
+    pub federation: Option<Membership>,
 }
 
 /// Returns the actions for one workload, in the order in which to carry them out. If an action
@@ -75,7 +76,8 @@ pub fn reconcile(
     given: Given,
     context: &Context<'_>,
 ) -> Vec<Action> {
-    let mut work = Work { workload, actions: Vec::new() };
+    let mut work =
+        Work { workload, federation: given.federation, stock: None, actions: Vec::new() };
     let observed = &*observed.since(given.floor);
 
     match desired {
@@ -104,7 +106,8 @@ pub fn reconcile(
 #[must_use]
 pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
     let desired = render(copy, context).unwrap_or_default();
-    desired.into_iter().map(|desired| desired.object.key.clone()).chain(data::keys(copy)).collect()
+    let keys = desired.into_iter().map(|desired| desired.object.key.clone());
+    keys.chain(data::keys(copy)).chain(postgres::certificates::keys(copy)).collect()
 }
 
 /// Returns true if the cluster's operator has given a namespace the workload's label, and no agent
@@ -117,6 +120,9 @@ fn is_handed_over(namespace: &serde_json::Value) -> bool {
 /// Collects the actions for one workload.
 struct Work<'a> {
     workload: &'a WorkloadName,
+    federation: Option<Membership>,
+    /// The copy's data, or `None` if it is unknown.
+    stock: Option<Stock>,
     actions: Vec<Action>,
 }
 
@@ -127,6 +133,23 @@ impl Work<'_> {
 
     fn report(&mut self, epoch: u64, phase: CopyPhase) {
         self.push(Act::Report { epoch, phase }, Why::Observed);
+    }
+
+    fn prune(&mut self, objects: Vec<Deletion>, why: Why) {
+        if !objects.is_empty() {
+            self.push(Act::Prune { objects }, why);
+        }
+    }
+
+    /// Returns true unless the manifests are known to use all data in the namespace.
+    fn has_kept_data(&self) -> bool {
+        self.stock.as_ref().is_none_or(Stock::has_kept_data)
+    }
+
+    fn report_stored(&mut self, copy: &DesiredCopy, objects: Vec<StoredObject>) {
+        if copy.stored.as_ref().is_some_and(|known| *known != objects) {
+            self.push(Act::ReportStored { objects }, Why::Observed);
+        }
     }
 
     /// Handles a workload whose desired state is unknown. Its namespace records whether it must be
@@ -159,24 +182,68 @@ impl Work<'_> {
             NamespaceState::Absent | NamespaceState::Terminating { .. } => None,
         };
 
-        let is_of_others =
-            |facts: &&Facts| facts.orphan && facts.organisation != copy.organisation.as_str();
-        if let Some(facts) = facts.as_ref().filter(is_of_others)
-            && matches!(copy.role, DesiredRole::Active | DesiredRole::Standby)
+        let owner = facts.as_ref().map_or(Owner::Copy, |facts| facts.owner(copy, self.federation));
+        let wants_namespace = matches!(copy.role, DesiredRole::Active | DesiredRole::Standby);
+        if let Some(facts) = &facts
+            && (owner == Owner::OtherFederation || (owner != Owner::Copy && wants_namespace))
         {
-            let reason = format!(
-                "the namespace {} holds data of {} from before a recovery; remove it, or rename the workload",
-                copy.workload, facts.organisation
-            );
-            return self.report(copy.epoch, CopyPhase::Failed { reason });
+            self.of_others(copy, facts, owner, observed);
+            return self.report_stored(copy, Vec::new());
         }
 
+        self.stock = Stock::of(copy, observed, context.cluster);
         match copy.role {
             DesiredRole::Active => self.active(copy, facts.as_ref(), observed, given, context),
             DesiredRole::Standby => self.standby(copy, facts.as_ref(), observed, context),
             DesiredRole::Stopping => self.stopping(copy, facts.as_ref(), observed, given, context),
             DesiredRole::Gone { deleted } => {
-                self.gone(copy.epoch, deleted, facts.as_ref(), observed)
+                self.gone(copy, deleted, facts.as_ref(), observed, context.order)
+            }
+        }
+
+        // Without its pods, the claims of an operator look unused. A failover must still know them.
+        let is_settled = match copy.role {
+            DesiredRole::Active => facts.as_ref().is_some_and(|facts| !facts.fenced),
+            DesiredRole::Stopping => false,
+            DesiredRole::Standby | DesiredRole::Gone { .. } => true,
+        };
+        if let Some(stock) = self.stock.as_ref().filter(|_| is_settled) {
+            self.report_stored(
+                copy,
+                if owner == Owner::Copy { stock.report() } else { Vec::new() },
+            );
+        }
+    }
+
+    /// Handles a copy whose namespace has the data of another federation or organisation. That is
+    /// left as it is, but an exclusive workload must not run there without its own lease.
+    fn of_others(
+        &mut self,
+        copy: &DesiredCopy,
+        facts: &Facts,
+        owner: Owner,
+        observed: &ObservedCopy,
+    ) {
+        if facts.is_exclusive() {
+            self.fence(facts, None, observed, &Why::NoLease);
+        }
+
+        match copy.role {
+            DesiredRole::Stopping if !facts.is_exclusive() || is_quiet(observed) => {
+                self.push(Act::SignReceipt { epoch: copy.epoch }, Why::Stopping);
+            }
+            DesiredRole::Stopping | DesiredRole::Gone { .. } => {}
+            DesiredRole::Active | DesiredRole::Standby => {
+                let whose = match owner {
+                    Owner::OtherFederation => "another federation".to_owned(),
+                    Owner::OtherOrganisation | Owner::Copy => facts.organisation.clone(),
+                };
+                let reason = format!(
+                    "the namespace {} holds data of {whose}; rename the workload, or let the cluster's operator remove \
+                     the namespace or hand it over",
+                    copy.workload
+                );
+                self.report(copy.epoch, CopyPhase::Failed { reason });
             }
         }
     }
@@ -184,7 +251,7 @@ impl Work<'_> {
     /// Handles a copy whose namespace belongs to somebody else.
     fn foreign(&mut self, copy: &DesiredCopy) {
         match copy.role {
-            DesiredRole::Gone { .. } => {}
+            DesiredRole::Gone { .. } => self.report_stored(copy, Vec::new()),
             DesiredRole::Stopping if !copy.is_exclusive() => {
                 self.push(Act::SignReceipt { epoch: copy.epoch }, Why::Stopping);
             }
@@ -350,43 +417,6 @@ impl Work<'_> {
             self.push(Act::MarkStopped { object }, Why::Stopping);
         } else {
             self.push(Act::SignReceipt { epoch: copy.epoch }, Why::Stopping);
-        }
-    }
-
-    /// Removes a copy. `last` is the workload's last epoch in the log.
-    fn gone(&mut self, last: u64, deleted: bool, facts: Option<&Facts>, observed: &ObservedCopy) {
-        // The log does not know the workload that ran here if a recovery has lost it. A deletion
-        // was then that of an earlier workload of this name. Daemons of earlier releases send 0 for
-        // a deleted workload.
-        let is_unknown = |facts: &Facts| if last == 0 { !deleted } else { facts.epoch > last };
-        let is_orphan = facts.is_some_and(is_unknown);
-        let deleted = deleted && !is_orphan;
-
-        if let Some(facts) = facts {
-            let marked = Facts { orphan: facts.orphan || is_orphan, ..facts.clone() };
-            self.fence(&marked, None, observed, &Why::Gone);
-            if !fence::is_gone(observed) {
-                return;
-            }
-            if marked.fenced && marked != *facts {
-                self.push(
-                    Act::Apply { object: std::sync::Arc::new(base::namespace(&marked)) },
-                    Why::Gone,
-                );
-            }
-        }
-
-        // If the workload has moved, its data stays in its closed namespace, with all objects whose
-        // deletion could delete data.
-        let ours = OwnObjects::of(self.workload.as_str(), observed);
-        let objects = ours.in_order_of_removal(|key| deleted || !pods::may_hold_data(&key.kind));
-        if !objects.is_empty() {
-            self.push(Act::Prune { objects }, Why::Gone);
-        } else if facts.is_some() && deleted {
-            self.push(
-                Act::Prune { objects: vec![base::namespace_key(self.workload.as_str())] },
-                Why::Gone,
-            );
         }
     }
 }

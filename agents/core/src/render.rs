@@ -7,11 +7,13 @@ use serde_json::Value;
 use verbund_model::instant::rfc3339;
 use verbund_model::resource::FenceLevel;
 
+use crate::deletion::{self, Clearing};
 use crate::desired::{DesiredCopy, DesiredRole};
 use crate::images::Images;
 use crate::manifest::{self, Cluster, Manifest, Unfit};
 use crate::mirror::{Mirror, References};
 use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::own_objects::OwnObjects;
 use crate::postgres::{self, Database};
 use crate::role::{self, Role};
 use crate::settings::Settings;
@@ -31,6 +33,8 @@ pub struct Context<'a> {
     pub mirror: Option<&'a Mirror>,
     /// The copy's database. With `None`, its `Cluster` stays as in the manifest.
     pub database: Option<&'a Database<'a>>,
+    /// The owner's order to delete everything that a former copy left.
+    pub order: Option<&'a Clearing>,
 }
 
 /// An object of the desired state, as it is applied.
@@ -55,6 +59,23 @@ impl DesiredObject {
             defined_by: None,
             lacks: None,
             original: None,
+        }
+    }
+}
+
+impl OwnObjects<'_> {
+    /// Returns the object without references to copied images if exactly that exists, because the
+    /// references would restart its pods.
+    pub(crate) fn keep(&self, mut desired: DesiredObject) -> DesiredObject {
+        let exists = |one: &DesiredObject| {
+            let there = self.get(&one.object.key);
+            there.is_some_and(|there| {
+                there.live["metadata"]["annotations"][names::APPLIED] == one.object.digest.as_str()
+            })
+        };
+        match desired.original.take() {
+            Some(original) if exists(&original) => *original,
+            _ => desired,
         }
     }
 }
@@ -155,6 +176,7 @@ fn object(
         body["metadata"]["namespace"] = copy.workload.as_str().into();
     }
     label(&mut body, copy.workload.as_str());
+    deletion::retain_claims(&mut body);
     if let Some(annotations) = body["metadata"]["annotations"].as_object_mut() {
         annotations.remove(names::TAKE_OVER);
     }

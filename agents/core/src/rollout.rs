@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::CopyPhase;
 
 use crate::desired::{DesiredCopy, DesiredRole};
+use crate::hold::{is_held, is_paused};
 use crate::observed::ObservedCopy;
-use crate::reconcile::{OwnObjects, is_held, is_paused};
+use crate::own_objects::OwnObjects;
 use crate::{names, readiness};
 
 /// The progress of an active copy towards one version of its workload.

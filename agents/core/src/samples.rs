@@ -51,6 +51,8 @@ pub(crate) fn copy(mode: Mode, role: DesiredRole, epoch: u64, bodies: &[Value]) 
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         release: None,
+        stored: None,
+        excluded: Some(Arc::new([])),
         database: None,
         data: None,
         amounts: Amounts { cpu_millis: 500, pods: 2, ..Amounts::default() },

@@ -11,9 +11,9 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
-    NamespaceState, Object, ObjectKey, ObjectPage, Observed, ObservedCopy, ObservedObject,
-    ObservedPod, TryOutcome, base, names,
+    ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
+    MirrorAnswers, NamespaceState, Object, ObjectKey, ObjectPage, Observed, ObservedCopy,
+    ObservedObject, ObservedPod, TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
 use verbund_model::resource::{ApiKind, Postgres};
@@ -129,7 +129,17 @@ impl KubeDriver {
                 self.pods(workload).await?
             }
         };
-        Ok((workload.clone(), Arc::new(ObservedCopy { namespace, objects, pods, foreign, unread })))
+        // Fencing must not depend on the claims.
+        let claims = if inside { self.claims(workload).await.ok() } else { Some(Vec::new()) };
+        let claims = claims.map(|all| all.into_iter().map(Arc::new).collect());
+
+        let observed = ObservedCopy { namespace, objects, pods, foreign, unread, claims };
+        Ok((workload.clone(), Arc::new(observed)))
+    }
+
+    async fn claims(&self, workload: &WorkloadName) -> Result<Vec<Value>, KubeError> {
+        let path = format!("/api/v1/namespaces/{workload}/persistentvolumeclaims");
+        self.objects.server.list(As::Workload(workload), &path, None).await
     }
 
     async fn namespace(&self, workload: &WorkloadName) -> Result<NamespaceState, KubeError> {
@@ -243,10 +253,10 @@ impl Driver for KubeDriver {
         Ok((outcome?, warnings))
     }
 
-    async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), KubeError> {
-        self.objects.delete(workload, key, PropagationPolicy::Background).await?;
+    async fn delete(&self, workload: &WorkloadName, deletion: &Deletion) -> Result<(), KubeError> {
+        self.objects.delete(workload, deletion, PropagationPolicy::Background).await?;
         self.watched.changes.mark(workload);
-        if key.is_namespace() {
+        if deletion.key().is_namespace() {
             self.objects.forget(workload);
         }
         Ok(())
@@ -256,12 +266,17 @@ impl Driver for KubeDriver {
         error.is_fixed()
     }
 
-    async fn make_way(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), KubeError> {
+    async fn make_way(
+        &self,
+        workload: &WorkloadName,
+        deletion: &Deletion,
+    ) -> Result<(), KubeError> {
         // The next StatefulSet with that name adopts the pods and claims of this one. Other kinds
         // would create new ones.
-        let keeps = (key.kind.group.as_str(), key.kind.kind.as_str()) == ("apps", "StatefulSet");
+        let kind = &deletion.key().kind;
+        let keeps = (kind.group.as_str(), kind.kind.as_str()) == ("apps", "StatefulSet");
         let with = if keeps { PropagationPolicy::Orphan } else { PropagationPolicy::Background };
-        self.objects.delete(workload, key, with).await?;
+        self.objects.delete(workload, deletion, with).await?;
         self.watched.changes.mark(workload);
         Ok(())
     }
@@ -292,8 +307,7 @@ impl Driver for KubeDriver {
     }
 
     async fn volume_claims(&self, workload: &WorkloadName) -> Result<Vec<Value>, KubeError> {
-        let path = format!("/api/v1/namespaces/{workload}/persistentvolumeclaims");
-        match self.objects.server.list(As::Workload(workload), &path, None).await {
+        match self.claims(workload).await {
             // While a namespace is being removed, the rights disappear before the claims.
             Err(error) if error.lacks_right() => Ok(Vec::new()),
             listed => listed,

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 use futures::{StreamExt as _, TryStreamExt as _};
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions, PropagationPolicy};
 use serde_json::Value;
-use verbund_agent_core::{Object, ObjectKey, ObservedObject, Origin, Scope, TryOutcome, names};
+use verbund_agent_core::{
+    Deletion, Object, ObjectKey, ObservedObject, Origin, Scope, TryOutcome, names,
+};
 use verbund_model::WorkloadName;
 use verbund_model::resource::ApiKind;
 
@@ -194,9 +196,10 @@ impl Objects {
     pub async fn delete(
         &self,
         workload: &WorkloadName,
-        key: &ObjectKey,
+        deletion: &Deletion,
         with: PropagationPolicy,
     ) -> Result<(), KubeError> {
+        let key = deletion.key();
         let kind = match self.kind(&key.kind).await {
             // The API server has deleted all objects together with their definition.
             Err(KubeError::UnknownKind { .. }) => return Ok(()),
@@ -205,26 +208,10 @@ impl Objects {
         confine(workload, key, kind.scope)?;
         let path = kind.path(key.namespace.as_deref());
         let own = kind.scope == Scope::Cluster || is_base(key);
-        self.delete_at(
-            if own { As::Agent } else { As::Workload(workload) },
-            workload,
-            key,
-            &path,
-            with,
-        )
-        .await
-    }
+        let who = if own { As::Agent } else { As::Workload(workload) };
 
-    async fn delete_at(
-        &self,
-        who: As<'_>,
-        workload: &WorkloadName,
-        key: &ObjectKey,
-        path: &str,
-        with: PropagationPolicy,
-    ) -> Result<(), KubeError> {
-        let Some(live) = self.server.get(who, path, &key.name).await? else { return Ok(()) };
-        if !owned_by(&live, workload) {
+        let Some(live) = self.server.get(who, &path, &key.name).await? else { return Ok(()) };
+        if !owned_by(&live, workload) && !deletion.may_lack_label() {
             return Err(KubeError::NotOurs { object: key.to_string(), workload: workload.clone() });
         }
         if !live["metadata"]["deletionTimestamp"].is_null() {
@@ -294,6 +281,10 @@ impl Objects {
             }
         }
 
+        // Otherwise objects of a kind that could not be read would look absent until the next sweep.
+        for kind in found.unread.keys().filter(|_| sweeps) {
+            self.remember(workload, kind, Scope::Namespaced);
+        }
         for key in found.objects.keys().filter(|key| key.namespace.is_some()) {
             self.remember(workload, &key.kind, Scope::Namespaced);
         }

@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use scripted::{Answer, Scripted, driver, group, groups, list, name, refusal};
 use serde_json::json;
-use verbund_agent_core::{Driver as _, Object, ObjectKey, Origin, names};
+use verbund_agent_core::{Clearing, Deletion, Driver as _, Object, ObjectKey, Origin, names};
 use verbund_agent_kube::KubeError;
 
 const EVENTS: &str = "/api/v1/namespaces/register/events";
@@ -197,31 +197,33 @@ async fn delete_removes_only_unchanged_objects_of_the_workload() {
     let server = Scripted::default();
     let path = "/api/v1/namespaces/register/configmaps/settings";
     let key = ObjectKey::new("v1", "ConfigMap", Some("register"), "settings");
+    let order = Clearing::of_everything(name("register"), "alpha".parse().unwrap(), 1);
+    let deletion = Deletion::ordered(&order, key).unwrap();
     let driver = driver(&server);
     server.says(
         "GET",
         path,
         Answer::Json(json!({ "metadata": { "name": "settings", "labels": {} } })),
     );
-    let error = driver.delete(&name("register"), &key).await.unwrap_err();
+    let error = driver.delete(&name("register"), &deletion).await.unwrap_err();
     assert!(matches!(error, KubeError::NotOurs { .. }), "{error}");
     let other =
         json!({ "metadata": { "name": "settings", "labels": { names::WORKLOAD: "other" } } });
     server.says("GET", path, Answer::Json(other));
-    assert!(driver.delete(&name("register"), &key).await.is_err());
+    assert!(driver.delete(&name("register"), &deletion).await.is_err());
     assert!(server.asked("DELETE", path).is_empty(), "an object of another owner was deleted");
 
     let labels = json!({ names::WORKLOAD: "register" });
     let ours = json!({ "metadata": { "name": "settings", "uid": "u-1", "resourceVersion": "7", "labels": labels } });
     server.says("GET", path, Answer::Json(ours));
     server.says("DELETE", path, Answer::Json(json!({})));
-    driver.delete(&name("register"), &key).await.unwrap();
+    driver.delete(&name("register"), &deletion).await.unwrap();
     let removed = server.asked("DELETE", path);
     assert_eq!(removed[0].body["preconditions"], json!({ "uid": "u-1", "resourceVersion": "7" }));
     assert_eq!(removed[0].body["propagationPolicy"], "Background");
 
     server.says("GET", path, refusal(404, "not found"));
-    driver.delete(&name("register"), &key).await.unwrap();
+    driver.delete(&name("register"), &deletion).await.unwrap();
 }
 
 /// An admission webhook for changes of pods may prevent that.

@@ -32,7 +32,7 @@ use verbund_rules::Measurement;
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The questions that this agent answers, besides those that every agent answers.
-const KNOWN: [&str; 5] = ["data", "clear", "dryRun", "rollout", MEASURE];
+const KNOWN: [&str; 7] = ["data", "stored", "clear", "clearObjects", "dryRun", "rollout", MEASURE];
 
 /// Why a call to the daemon failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -114,6 +114,7 @@ impl Link {
             databases: true,
             measurements: true,
             releases: true,
+            keeps_data: true,
         };
         let stream = self.client.clone().watch(request).await?.into_inner();
         Ok(Watch {

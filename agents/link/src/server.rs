@@ -2,7 +2,7 @@
 
 mod workload_query;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ use tonic::transport::Server;
 use tonic::transport::server::Connected;
 use tonic::{Code, Request, Response, Status, Streaming};
 use verbund_agent_core::DesiredCopy;
+use verbund_agent_core::older::protect;
 use verbund_identity::{LoginRequest, Subject, TrustDomain};
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, WorkloadName};
@@ -116,12 +117,16 @@ impl<D: AgentService> Agent for Agents<D> {
         request: Request<WatchRequest>,
     ) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let WatchRequest { have, databases, measurements, releases } = request.into_inner();
-        let for_older_agent: &[Rewrite] = match (databases, measurements, releases) {
-            (false, ..) => &[DesiredCopy::without_release, DesiredCopy::without_database],
-            (true, false, _) => &[DesiredCopy::without_release, DesiredCopy::without_measuring],
-            (true, true, false) => &[DesiredCopy::without_release],
-            (true, true, true) => &[],
+        let WatchRequest { have, databases, measurements, releases, keeps_data } =
+            request.into_inner();
+        let rewrites: &[Rewrite] = match (databases, measurements, releases, keeps_data) {
+            (false, ..) => &[protect, DesiredCopy::without_release, DesiredCopy::without_database],
+            (true, false, ..) => {
+                &[protect, DesiredCopy::without_release, DesiredCopy::without_measuring]
+            }
+            (true, true, false, _) => &[protect, DesiredCopy::without_release],
+            (true, true, true, false) => &[protect],
+            (true, true, true, true) => &[],
         };
 
         if have.len() > MAX_HAVE {
@@ -137,7 +142,7 @@ impl<D: AgentService> Agent for Agents<D> {
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
-            if let Err(error) = push(&*service, &cluster, have, for_older_agent, &sender).await {
+            if let Err(error) = push(&*service, &cluster, have, rewrites, &sender).await {
                 let _gone = sender.send(Err(error)).await;
             }
         });
@@ -244,25 +249,31 @@ fn reply(message: &RenewalMessage) -> Result<RenewReply, serde_json::Error> {
 /// Returns the form of a copy that an agent can read, if that is another one.
 type Rewrite = fn(&DesiredCopy) -> Option<DesiredCopy>;
 
+fn rewrite(copy: &Arc<DesiredCopy>, rewrites: &[Rewrite]) -> Arc<DesiredCopy> {
+    rewrites.iter().fold(copy.clone(), |copy, rewrite| rewrite(&copy).map_or(copy, Arc::new))
+}
+
 /// Sends the complete state, and then its changes, until the agent disconnects.
 async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
-    for_older_agent: &[Rewrite],
+    rewrites: &[Rewrite],
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
+    let mut rewritten: BTreeMap<WorkloadName, (Arc<DesiredCopy>, Arc<DesiredCopy>)> =
+        BTreeMap::new();
     let mut known = have;
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
 
     loop {
-        for copy in desired.workloads.values_mut() {
-            for rewrite in for_older_agent {
-                if let Some(readable) = rewrite(copy) {
-                    *copy = Arc::new(readable);
-                }
-            }
+        let mut before = std::mem::take(&mut rewritten);
+        for (name, copy) in &mut desired.workloads {
+            // Rewriting parses the manifests, and this runs for every burst of entries.
+            let same = before.remove(name).filter(|(original, _)| Arc::ptr_eq(original, copy));
+            let readable = same.map_or_else(|| rewrite(copy, rewrites), |(_, readable)| readable);
+            rewritten.insert(name.clone(), (std::mem::replace(copy, readable.clone()), readable));
         }
         for message in sent.difference(&desired).map_err(internal)? {
             if sender.send(Ok(message)).await.is_err() {

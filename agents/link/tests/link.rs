@@ -105,6 +105,8 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         release: None,
+        stored: None,
+        excluded: None,
         database: None,
         data: None,
         amounts: Amounts::default(),
@@ -415,7 +417,9 @@ async fn daemon_gets_answers_from_the_agent() {
             let answer = match question {
                 Question::Logs(_) => Ok(reply.clone()),
                 Question::Events(_) | Question::Rollout(_) => Err("no events".to_owned()),
-                Question::Data(_) | Question::Clear(_) => Ok(AgentAnswer::Data(Vec::new())),
+                Question::Data(_) | Question::Stored(_) | Question::Clear(_) => {
+                    Ok(AgentAnswer::Data(Vec::new()))
+                }
                 Question::DryRun(_) => Ok(AgentAnswer::DryRun(Vec::new())),
             };
             answers.answer(number, answer).await;

@@ -18,15 +18,17 @@ impl Answering {
     /// Fails if the request is for another cluster, if a copy of the workload is wanted here, or if
     /// the agent has not read the desired state yet.
     pub fn clear(&self, clearing: &Clearing) -> Result<(), String> {
-        if clearing.cluster != self.0.config.cluster {
-            return Err(format!(
-                "the request is for cluster {}, not for this one",
-                clearing.cluster
-            ));
-        }
-        self.0.clear(&clearing.workload)?;
+        self.check_cluster(clearing)?;
+        self.0.clear(clearing)?;
         tracing::info!(workload = %clearing.workload,
             "removing what an earlier copy left here, as requested by the workload's owner");
+        Ok(())
+    }
+
+    pub(crate) fn check_cluster(&self, Clearing { cluster, .. }: &Clearing) -> Result<(), String> {
+        if *cluster != self.0.config.cluster {
+            return Err(format!("the request is for cluster {cluster}, not for this one"));
+        }
         Ok(())
     }
 

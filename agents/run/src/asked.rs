@@ -1,17 +1,16 @@
 //! Answers questions of the site's daemons: logs, events and data of a workload, dry runs,
 //! roll-outs, and measurements against rules.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
-use verbund_agent_core::{Driver, NamespaceState, ObservedCopy, WorkloadData};
+use verbund_agent_core::Driver;
 use verbund_agent_link::{AgentAnswer, AgentTask, Link, LinkError, Question};
-use verbund_model::WorkloadName;
 
 use crate::answering::Answering;
 use crate::rules::Measurements;
+use crate::stored::{self, Found};
 
 const MAX_PARALLEL: usize = 8;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
@@ -68,31 +67,19 @@ async fn find<D: Driver>(
             driver.events(&workload).await.map(AgentAnswer::Events).map_err(failed)
         }
         Question::Data(workload) => {
-            data(&**driver, &workload).await.map(AgentAnswer::Data).map_err(failed)
+            let found = Found::read(&**driver, &answering.0, &workload).await?;
+            Ok(AgentAnswer::Data(found.into_iter().map(|found| found.data).collect()))
         }
-        Question::Clear(clearing) => {
-            let there = data(&**driver, &clearing.workload).await.map_err(failed)?;
-            answering.clear(&clearing)?;
-            Ok(AgentAnswer::Data(there))
+        Question::Stored(workload) => {
+            let found = Found::read(&**driver, &answering.0, &workload).await?;
+            Ok(AgentAnswer::Data(found.into_iter().map(Found::with_usage).collect()))
         }
+        Question::Clear(order) => Ok(AgentAnswer::Data(Vec::from_iter(
+            stored::clear(&**driver, answering, &order).await?,
+        ))),
         Question::Rollout(workload) => {
             Ok(AgentAnswer::Rollout(Vec::from_iter(answering.0.rollout(&workload))))
         }
         Question::DryRun(asked) => answering.dry_run(driver, *asked).await.map(AgentAnswer::DryRun),
     }
-}
-
-/// Returns the objects that may hold data of a workload. The list is empty if the workload is not
-/// here.
-async fn data<D: Driver>(
-    driver: &D,
-    workload: &WorkloadName,
-) -> Result<Vec<WorkloadData>, D::Error> {
-    let observed = driver.observe(&[(workload.clone(), BTreeSet::new())].into()).await?;
-    let is_there = |observed: &&Arc<ObservedCopy>| {
-        !matches!(observed.namespace, NamespaceState::Absent | NamespaceState::Foreign)
-    };
-    let Some(observed) = observed.get(workload).filter(is_there) else { return Ok(Vec::new()) };
-    let claims = driver.volume_claims(workload).await?;
-    Ok(WorkloadData::of(workload, observed, &claims).into_iter().collect())
 }

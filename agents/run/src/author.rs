@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use verbund_agent_core::Membership;
 use verbund_agent_link::{LinkError, Sessions};
 use verbund_identity::{Envelope, Statement, key_id};
 use verbund_keys::{SignError, Signer, files};
@@ -148,6 +149,12 @@ impl<U: Uplink> Author<U> {
     /// a recovery.
     pub(crate) fn keep_generation(&mut self) -> u32 {
         *self.generation.insert(self.session.as_ref().map_or(0, |(_, session)| session.generation))
+    }
+
+    /// Returns the federation that accepted the last command.
+    pub(crate) fn membership(&self) -> Option<Membership> {
+        let (sessions, session) = self.session.as_ref()?;
+        Some(Membership { federation: sessions.federation, generation: session.generation })
     }
 
     /// Signs a command and waits for its outcome. After [`AuthorError::Link`] the command may have

@@ -8,7 +8,7 @@ use futures::StreamExt as _;
 use verbund_agent_core::dry_run::{BEING_REMOVED, ToTry, closed_namespace, objects};
 use verbund_agent_core::postgres::{Database, Seen};
 use verbund_agent_core::{
-    Cluster, Context, Desired, Driver, MirrorAnswers, MirrorNeeds, NamespaceState, Object,
+    Context, Deletion, Driver, Facts, MirrorAnswers, MirrorNeeds, NamespaceState, Object, Owner,
     ServerDryRun, TriedObject, TryOutcome, base, keys,
 };
 use verbund_model::WorkloadName;
@@ -44,18 +44,7 @@ async fn tried<D: Driver>(
     let name = &asked.workload.name;
     let target = shared.target(name);
     let copy = asked.copy(target.copy.as_deref());
-    let nothing = Desired::nothing(shared.config.cluster.clone());
-    let context = Context {
-        cluster: Cluster {
-            name: &shared.config.cluster,
-            listed: &target.desired.as_deref().unwrap_or(&nothing).cluster_kinds,
-            scopes: &target.scopes,
-        },
-        settings: &shared.config.settings,
-        images: None,
-        mirror: None,
-        database: None,
-    };
+    let context = target.context(shared);
 
     let observed = driver.observe(&[(name.clone(), keys(&copy, &context))].into()).await;
     let observed = observed.map_err(|error| error.to_string())?;
@@ -68,7 +57,14 @@ async fn tried<D: Driver>(
     let wanted = objects(&copy, observed, &context).map_err(|unfit| unfit.to_string())?;
 
     match &observed.namespace {
-        NamespaceState::Ours(_) => return each(driver, name, wanted).await,
+        NamespaceState::Ours(namespace) => {
+            if Facts::read(&namespace.live).owner(&copy, target.federation) != Owner::Copy {
+                return Err(format!(
+                    "the namespace {name} holds data of another organisation or federation"
+                ));
+            }
+            return each(driver, name, wanted).await;
+        }
         NamespaceState::Foreign => {
             return Err(format!("the namespace {name} exists and does not belong to Verbund"));
         }
@@ -86,7 +82,9 @@ async fn tried<D: Driver>(
         Err(reason) => Err(reason),
     };
 
-    if let Err(error) = driver.delete(name, &base::namespace_key(name.as_str())).await {
+    if let Some(deletion) = Deletion::of_temporary(base::namespace_key(name.as_str()), observed)
+        && let Err(error) = driver.delete(name, &deletion).await
+    {
         tracing::warn!(namespace = %name, %error,
             "cannot delete the temporary namespace of a dry run; delete it with kubectl");
     }

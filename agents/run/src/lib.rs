@@ -43,6 +43,7 @@ mod rules;
 mod sealing;
 mod starting;
 mod state;
+mod stored;
 mod uplink;
 mod watching;
 

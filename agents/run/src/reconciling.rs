@@ -9,12 +9,12 @@ use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use verbund_agent_core::postgres::{self, Database};
+use verbund_agent_core::postgres::Database;
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
-    Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images,
-    Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Rollout, Why,
-    files, keys, names, pods, reconcile,
+    Act, Action, Cluster, Context, Deletion, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds,
+    Images, Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Rollout,
+    Why, files, keys, names, pods, reconcile,
 };
 use verbund_lease::{Gone, Tick};
 use verbund_model::WorkloadName;
@@ -225,29 +225,8 @@ impl<D: Driver> Reconciler<D> {
     }
 
     fn keys(&self, target: &ReconcileTarget) -> BTreeSet<ObjectKey> {
-        match (&target.copy, &target.desired) {
-            (Some(copy), Some(desired)) => keys(copy, &self.context(desired, target)),
-            _ => BTreeSet::new(),
-        }
-    }
-
-    fn context<'a>(
-        &'a self,
-        desired: &'a verbund_agent_core::Desired,
-        target: &'a ReconcileTarget,
-    ) -> Context<'a> {
-        let config = &self.shared.config;
-        Context {
-            cluster: Cluster {
-                name: &config.cluster,
-                listed: &desired.cluster_kinds,
-                scopes: &target.scopes,
-            },
-            settings: &config.settings,
-            images: None,
-            mirror: None,
-            database: None,
-        }
+        let context = target.context(&self.shared);
+        target.copy.as_ref().map(|copy| keys(copy, &context)).unwrap_or_default()
     }
 
     /// Returns what is known about the images of a copy. The driver finds out the rest in the
@@ -285,10 +264,9 @@ impl<D: Driver> Reconciler<D> {
             .and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
         let quiet =
             self.quiet_for(name, has_stopped(observed, target.copy.as_deref(), database.as_ref()));
-        let given = Given { right, quiet, floor: target.floor };
+        let given = Given { right, quiet, floor: target.floor, federation: target.federation };
 
-        let nothing = verbund_agent_core::Desired::nothing(self.shared.config.cluster.clone());
-        let context = self.context(target.desired.as_deref().unwrap_or(&nothing), target);
+        let context = target.context(&self.shared);
         let images =
             target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
         let (images, mirror) = images.unwrap_or_default();
@@ -432,8 +410,8 @@ impl<D: Driver> Reconciler<D> {
                 if *why == Why::CannotFollow {
                     tracing::warn!(%workload, "the standby's database cannot follow the primary; deleting it to copy it again");
                 }
-                for key in objects {
-                    self.driver.delete(workload, key).await.map_err(failed)?;
+                for deletion in objects {
+                    self.driver.delete(workload, deletion).await.map_err(failed)?;
                 }
             }
             Act::DeletePods { grace } => {
@@ -456,6 +434,10 @@ impl<D: Driver> Reconciler<D> {
             }
             Act::ReportData { report } => {
                 self.outbox.data(workload, report.clone());
+                return Ok(Done::Unchanged);
+            }
+            Act::ReportStored { objects } => {
+                self.outbox.stored(workload, objects.clone());
                 return Ok(Done::Unchanged);
             }
             Act::SealSecret { name, content, same_values } => {
@@ -509,19 +491,16 @@ impl<D: Driver> Reconciler<D> {
             tracing::debug!(%workload, object = %object.key, reason = tellable(&error.to_string(), target),
                 "the cluster also rejected the earlier version of an object");
         }
-        // A database would lose its volumes, at both sites.
-        if self.driver.is_fixed(&error) && !postgres::is_replicated(&object.body) {
-            if pods::may_be_made_anew(object) {
-                self.driver
-                    .make_way(workload, &object.key)
-                    .await
-                    .map_err(|error| error.to_string())?;
-                return Ok(Done::Changed);
-            }
-            let annotation = names::REPLACE;
-            reason = format!(
-                "{reason}. To replace the object, set the annotation {annotation}: \"true\""
-            );
+        if self.driver.is_fixed(&error) {
+            let remedy = match Deletion::to_replace(object) {
+                Some(deletion) if pods::may_be_made_anew(object) => {
+                    self.driver.make_way(workload, &deletion).await.map_err(|error| error.to_string())?;
+                    return Ok(Done::Changed);
+                }
+                Some(_) => format!("To replace the object, set the annotation {}: \"true\"", names::REPLACE),
+                None => "It may hold data, so it is never replaced. Undo the change, or use a new name, which starts empty".to_owned(),
+            };
+            reason = format!("{reason}. {remedy}");
         }
 
         tracing::warn!(%workload, object = %object.key, reason = tellable(&reason, target),
@@ -604,7 +583,10 @@ const fn act_name(act: &Act) -> &'static str {
         Act::RestartPods { .. } => "restart pods",
         Act::MarkStopped { .. } => "mark stopped",
         Act::SignReceipt { .. } => "sign receipt",
-        Act::Report { .. } | Act::ReportDatabase { .. } | Act::ReportData { .. } => "report",
+        Act::Report { .. }
+        | Act::ReportDatabase { .. }
+        | Act::ReportData { .. }
+        | Act::ReportStored { .. } => "report",
         Act::SealSecret { .. } => "seal secret",
     }
 }

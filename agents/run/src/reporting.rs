@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
-use verbund_model::resource::{CopyPhase, CopyReport, DataReport, DatabaseReport, Observation};
+use verbund_model::resource::{
+    CopyPhase, CopyReport, DataReport, DatabaseReport, Observation, StoredObject,
+};
 use verbund_model::{Command, Outcome, WorkloadName};
 use verbund_tls::Repeats;
 
@@ -23,6 +25,9 @@ const BATCH_DELAY: Duration = Duration::from_millis(50);
 /// Time after which an equal report about data is submitted again, if the state still lacks
 /// it.
 const REPEAT_DELAY: Duration = Duration::from_secs(5);
+/// The same for a report of stored data that the log has refused. The refusal would not change
+/// sooner, and each attempt is an entry.
+const REFUSED_DELAY: Duration = Duration::from_secs(3600);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 const MEASURE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -47,6 +52,7 @@ struct Inner {
 enum AboutData {
     Database(DatabaseReport),
     Copy(DataReport),
+    Stored(Vec<StoredObject>),
 }
 
 impl AboutData {
@@ -73,6 +79,7 @@ impl AboutData {
                 Self::Copy(C::Secret { name: other, .. }),
             ) => one == other,
             (Self::Copy(one), Self::Copy(other)) => discriminant(one) == discriminant(other),
+            (Self::Stored(_), Self::Stored(_)) => true,
             _ => false,
         }
     }
@@ -149,6 +156,10 @@ impl Outbox {
 
     pub(crate) fn data(&self, workload: &WorkloadName, report: DataReport) {
         self.queue(workload, AboutData::Copy(report));
+    }
+
+    pub(crate) fn stored(&self, workload: &WorkloadName, objects: Vec<StoredObject>) {
+        self.queue(workload, AboutData::Stored(objects));
     }
 
     /// Queues a report, unless it was just submitted. It replaces an earlier report of the same
@@ -258,8 +269,15 @@ impl Outbox {
             Report::Receipt(workload, _) => Some(workload.clone()),
             _ => None,
         };
-        self.reported(report);
+        self.reported(report.clone());
         let mut inner = self.inner();
+        if let Report::Data(workload, stored @ AboutData::Stored(_)) = &report {
+            let same = inner
+                .data
+                .iter_mut()
+                .filter(|(name, other, _)| name == workload && other == stored);
+            same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now() + REFUSED_DELAY));
+        }
         for name in names {
             inner.reported.remove(&name);
         }
@@ -292,6 +310,9 @@ impl Report {
             }
             Self::Data(workload, AboutData::Copy(report)) => {
                 Command::ReportData { cluster, workload, report }
+            }
+            Self::Data(workload, AboutData::Stored(objects)) => {
+                Command::ReportStored { cluster, workload, objects }
             }
             Self::Observation(observation) => Command::Observe { cluster, observation },
         }

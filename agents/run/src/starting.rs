@@ -27,7 +27,7 @@ pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>)
                     generation,
                     "registered this start of the agent"
                 );
-                shared.registered(Incarnation(version), generation);
+                shared.registered(Incarnation(version), author.membership());
                 return generation;
             }
             Ok(outcome) => tracing::warn!(

@@ -7,14 +7,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
-use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Rollout, Scopes};
+use verbund_agent_core::{
+    Clearing, Cluster, Context, Desired, DesiredCopy, DesiredRole, Membership, Right, Rollout,
+    Scopes,
+};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
     AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardGrants, Holder, Incarnation,
     NotYet, Question, Read, Terms, Tick,
 };
 use verbund_model::WorkloadName;
-use verbund_model::resource::FenceLevel;
+use verbund_model::resource::{ApiKind, FenceLevel};
 
 use crate::clock::Clock;
 use crate::config::AgentConfig;
@@ -60,16 +63,15 @@ struct Inner {
     started: Tick,
     /// `None` until the start is registered.
     holder: Option<Holder>,
-    /// The federation generation in which the start was registered.
-    generation: u32,
+    /// The federation in which the start was registered.
+    federation: Option<Membership>,
     grants: GuardGrants,
     desired: Option<Arc<Desired>>,
     scopes: Arc<Scopes>,
     dirty: BTreeSet<WorkloadName>,
     floors: BTreeMap<WorkloadName, u64>,
-    /// Workloads whose owner requested to remove everything that a copy left here when it moved
-    /// away.
-    cleared: BTreeSet<WorkloadName>,
+    /// The owners' orders to delete everything that a former copy left here.
+    orders: BTreeMap<WorkloadName, Clearing>,
     /// The last look at each database, with the role and epoch that its copy had.
     databases: BTreeMap<WorkloadName, ((DesiredRole, u64), Seen)>,
     /// Standbys whose owner requested to delete their database, each with the lineage at that time.
@@ -102,6 +104,25 @@ pub(crate) struct ReconcileTarget {
     pub(crate) desired: Option<Arc<Desired>>,
     pub(crate) scopes: Arc<Scopes>,
     pub(crate) floor: u64,
+    pub(crate) federation: Option<Membership>,
+    order: Option<Clearing>,
+}
+
+impl ReconcileTarget {
+    /// Returns the context, still without images and database.
+    pub(crate) fn context<'a>(&'a self, Shared { config, .. }: &'a Shared) -> Context<'a> {
+        static NO_KINDS: BTreeSet<ApiKind> = BTreeSet::new();
+
+        let listed = self.desired.as_ref().map_or(&NO_KINDS, |desired| &desired.cluster_kinds);
+        Context {
+            cluster: Cluster { name: &config.cluster, listed, scopes: &self.scopes },
+            settings: &config.settings,
+            images: None,
+            mirror: None,
+            database: None,
+            order: self.order.as_ref(),
+        }
+    }
 }
 
 impl Shared {
@@ -128,11 +149,11 @@ impl Shared {
 
     /// Stores the incarnation that the log gave this run of the agent. From now on the agent can
     /// ask for a lease.
-    pub(crate) fn registered(&self, incarnation: Incarnation, generation: u32) {
+    pub(crate) fn registered(&self, incarnation: Incarnation, federation: Option<Membership>) {
         let now = self.clock.tick();
         let mut inner = self.inner();
         inner.holder = Some(Holder::start(self.config.cluster.clone(), incarnation, now));
-        inner.generation = generation;
+        inner.federation = federation;
     }
 
     /// Forgets the lease and everything else that came from the log (lease.md 9). Exclusive copies
@@ -171,8 +192,8 @@ impl Shared {
         // Forget a request to clear up once the copy is back, so that its next move leaves its
         // objects in place.
         inner
-            .cleared
-            .retain(|name| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
+            .orders
+            .retain(|name, _| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
         let has_database = |name: &WorkloadName| {
             update.desired.workloads.get(name).is_some_and(|copy| copy.database.is_some())
         };
@@ -191,7 +212,7 @@ impl Shared {
     pub(crate) fn handle_message(&self, message: RenewalMessage) {
         let now = self.clock.tick();
         let mut inner = self.inner();
-        let generation = inner.generation;
+        let generation = inner.federation.map_or(0, |own| own.generation);
         // Only a holder sends renewals, so messages about them imply one.
         let Some(holder) = &mut inner.holder else { return };
 
@@ -316,14 +337,6 @@ impl Shared {
         let inner = self.inner();
         let copy =
             inner.desired.as_ref().and_then(|desired| desired.workloads.get(workload).cloned());
-        let copy = copy.map(|copy| match copy.role {
-            // Without an epoch, this also deletes data of epochs that a recovery has lost.
-            DesiredRole::Gone { .. } if inner.cleared.contains(workload) => {
-                let role = DesiredRole::Gone { deleted: true };
-                Arc::new(DesiredCopy { role, epoch: 0, ..DesiredCopy::clone(&copy) })
-            }
-            _ => copy,
-        });
 
         let is_over = |holder| inner.grants.nothing_runs(workload, holder, now);
         let guarded = copy.as_ref().filter(|copy| copy.fence() == Some(FenceLevel::Guard));
@@ -336,6 +349,8 @@ impl Shared {
             desired: inner.desired.clone(),
             scopes: inner.scopes.clone(),
             floor: inner.floors.get(workload).copied().unwrap_or(0).max(over),
+            federation: inner.federation,
+            order: inner.orders.get(workload).cloned(),
         }
     }
 
@@ -388,7 +403,8 @@ impl Shared {
     /// Removes all objects of a workload whose copy has moved away, or the database of a standby
     /// that does not follow the primary. Fails if another copy is wanted here, or before the first
     /// desired state.
-    pub(crate) fn clear(&self, workload: &WorkloadName) -> Result<(), String> {
+    pub(crate) fn clear(&self, order: &Clearing) -> Result<(), String> {
+        let workload = &order.workload;
         let mut inner = self.inner();
         let copy = inner.desired.as_ref().map(|desired| desired.workloads.get(workload));
         if let Some(lineage) = copy.flatten().and_then(|copy| detached(copy)) {
@@ -412,7 +428,7 @@ impl Shared {
             Some(_) => {}
         }
 
-        inner.cleared.insert(workload.clone());
+        inner.orders.insert(workload.clone(), order.clone());
         inner.dirty.insert(workload.clone());
         drop(inner);
         self.work.notify_one();
@@ -483,13 +499,13 @@ impl Inner {
         Self {
             started,
             holder: None,
-            generation: 0,
+            federation: None,
             grants: GuardGrants::new(),
             desired: None,
             scopes: Arc::default(),
             dirty: BTreeSet::new(),
             floors: BTreeMap::new(),
-            cleared: BTreeSet::new(),
+            orders: BTreeMap::new(),
             databases: BTreeMap::new(),
             released: BTreeMap::new(),
             set_aside: BTreeSet::new(),

@@ -9,13 +9,14 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use verbund_agent_core::driver::nothing;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageConfig, ImageQuestion, LogLine, LogQuery, Measured,
-    Object, ObjectKey, ObjectPage, Observed, ObservedPod, TryOutcome,
+    ClusterEvent, Deletion, Driver, ImageAnswers, ImageConfig, ImageQuestion, LogLine, LogQuery,
+    Measured, Object, ObjectKey, ObjectPage, Observed, ObservedPod, TryOutcome,
 };
 use verbund_model::WorkloadName;
 use verbund_model::resource::ApiKind;
 use verbund_rules::Problem;
 
+use crate::claims::ClaimChange;
 use crate::pod::Stage;
 use crate::world::{Shape, World};
 
@@ -138,6 +139,12 @@ impl Simulated {
             ready.map(|pod| pod.epoch).max().map(|epoch| (name.clone(), epoch))
         };
         world.spaces.iter().filter_map(serves).collect()
+    }
+
+    /// Returns the claims that were created or deleted since the last call, in order.
+    #[must_use]
+    pub fn take_claim_changes(&self) -> Vec<ClaimChange> {
+        std::mem::take(&mut self.world().claim_changes)
     }
 
     /// Changes an object without the agent. Returns false if the object does not exist.
@@ -274,8 +281,8 @@ impl Driver for Simulated {
         Ok((outcome, Vec::new()))
     }
 
-    async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), ApiError> {
-        let done = self.reached()?.delete(workload, key).map_err(ApiError::Refused);
+    async fn delete(&self, workload: &WorkloadName, deletion: &Deletion) -> Result<(), ApiError> {
+        let done = self.reached()?.delete(workload, deletion).map_err(ApiError::Refused);
         self.tell();
         done
     }

@@ -11,6 +11,7 @@
 //!
 //! **Never in this crate**: randomness, clocks in the cluster itself, decisions of the agent.
 
+mod claims;
 mod controllers;
 mod driver;
 mod pod;
@@ -18,6 +19,7 @@ mod script;
 mod space;
 mod world;
 
+pub use claims::{ClaimChange, ClaimChangeKind};
 pub use driver::{ApiError, Simulated};
 pub use script::Script;
 pub use world::Shape;

@@ -78,7 +78,10 @@ impl Space {
             (key.clone(), ObservedObject { live: live.clone(), since })
         };
 
+        let claims =
+            self.objects.iter().filter(|(key, _)| key.kind.kind == "PersistentVolumeClaim");
         let seen = Arc::new(ObservedCopy {
+            claims: Some(claims.map(|(_, live)| live.clone()).collect()),
             namespace,
             objects: ours.into_iter().map(observed).collect(),
             unread: BTreeMap::new(),

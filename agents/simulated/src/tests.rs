@@ -1,7 +1,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use verbund_agent_core::{Driver as _, NamespaceState, Object, ObjectKey, Origin, base, names};
+use verbund_agent_core::{
+    Clearing, Deletion, Driver as _, NamespaceState, Object, ObjectKey, Origin, base, names,
+};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Amounts;
 
@@ -9,6 +11,12 @@ use super::*;
 
 fn name(text: &str) -> WorkloadName {
     WorkloadName::new(text).unwrap()
+}
+
+/// Returns the permission that an owner's order gives.
+fn ordered(workload: &str, key: ObjectKey) -> Deletion {
+    let order = Clearing::of_everything(name(workload), "alpha".parse().unwrap(), 1);
+    Deletion::ordered(&order, key).unwrap()
 }
 
 fn object(workload: &str, kind: (&str, &str), mut body: Value) -> Object {
@@ -33,6 +41,8 @@ fn deployment(workload: &str, replicas: u64, script: &str) -> Object {
 async fn prepare(cluster: &Simulated, workload: &str) {
     let workload = name(workload);
     let facts = verbund_agent_core::Facts {
+        federation: String::new(),
+        federation_generation: 0,
         workload: workload.to_string(),
         organisation: "stadt".to_owned(),
         epoch: 3,
@@ -123,7 +133,7 @@ async fn pod_waits_for_free_capacity() {
     }
     cluster.advance(10);
     assert_eq!(cluster.serving().keys().collect::<Vec<_>>(), [&name("a")]);
-    cluster.delete(&name("a"), &deployment("a", 1, "").key).await.unwrap();
+    cluster.delete(&name("a"), &ordered("a", deployment("a", 1, "").key)).await.unwrap();
     cluster.advance(1_000);
     assert_eq!(cluster.serving().keys().collect::<Vec<_>>(), [&name("b")]);
 }
@@ -134,7 +144,7 @@ async fn namespace_is_removed_after_its_pods() {
     prepare(&cluster, "a").await;
     cluster.apply(&name("a"), &deployment("a", 1, "start=1,stop=100")).await.unwrap();
     cluster.advance(10);
-    cluster.delete(&name("a"), &base::namespace_key("a")).await.unwrap();
+    cluster.delete(&name("a"), &ordered("a", base::namespace_key("a"))).await.unwrap();
     assert!(matches!(observe(&cluster, "a").await.namespace, NamespaceState::Terminating { .. }));
     assert!(cluster.apply(&name("a"), &deployment("a", 1, "")).await.is_err());
     cluster.advance(200);

@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use verbund_agent_core::{ClusterEvent, Object, ObjectKey, Scope, Scopes, names};
+use verbund_agent_core::{ClusterEvent, Deletion, Object, ObjectKey, Scope, Scopes, names};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Amounts, ApiKind, KubernetesVersion, Observation};
 
+use crate::claims::{ClaimChange, ClaimChangeKind, is_claim};
 use crate::pod::Stage;
 use crate::space::Space;
 
@@ -115,10 +116,12 @@ pub(crate) struct World {
     /// Number of writes that the agent has sent, including those that were refused or had no
     /// effect.
     pub(crate) writes: u64,
+    pub(crate) claim_changes: Vec<ClaimChange>,
 }
 
 /// Fields that cannot be changed in an existing object, by kind.
-const FIXED: [(&str, &str); 4] = [
+const FIXED: [(&str, &str); 5] = [
+    ("PersistentVolumeClaim", "storageClassName"),
     ("StatefulSet", "volumeClaimTemplates"),
     ("StatefulSet", "selector"),
     ("Deployment", "selector"),
@@ -141,6 +144,7 @@ impl World {
             events: BTreeMap::new(),
             count: 0,
             writes: 0,
+            claim_changes: Vec::new(),
         }
     }
 
@@ -340,6 +344,14 @@ impl World {
         } else {
             space.objects.insert(object.key.clone(), Arc::new(body));
         }
+        if before.is_none() && is_claim(&object.key) {
+            let (workload, claim) = (workload.clone(), object.key.name.clone());
+            self.claim_changes.push(ClaimChange {
+                workload,
+                claim,
+                kind: ClaimChangeKind::Created,
+            });
+        }
 
         self.touch(workload);
         self.control(workload);
@@ -349,11 +361,13 @@ impl World {
     pub(crate) fn delete(
         &mut self,
         workload: &WorkloadName,
-        key: &ObjectKey,
+        deletion: &Deletion,
     ) -> Result<(), String> {
+        let key = deletion.key();
         self.writes += 1;
         let Some(space) = self.spaces.get_mut(workload) else { return Ok(()) };
         let owned = |live: &Value| live["metadata"]["labels"][names::WORKLOAD] == workload.as_str();
+        let claims = space.claim_deletions(workload, key);
 
         if key.is_namespace() {
             if space.namespace.as_ref().is_some_and(|live| !owned(live)) {
@@ -364,11 +378,14 @@ impl World {
         } else if let Some(found) =
             space.objects.keys().find(|other| other.identity() == key.identity()).cloned()
         {
-            if space.objects.get(&found).is_some_and(|live| !owned(live)) {
+            if space.objects.get(&found).is_some_and(|live| !owned(live))
+                && !deletion.may_lack_label()
+            {
                 return Err(format!("{key} does not belong to workload {workload}"));
             }
             space.objects.remove(&found);
         }
+        self.claim_changes.extend(claims);
 
         self.touch(workload);
         self.control(workload);

@@ -141,10 +141,11 @@ fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
     })?;
 
     let file = world.desk.path(&format!("exclude-s{site}.json"));
+    // Under faults, only the submission of a file can be repeated safely.
     world.desk.insist(
         COORDINATOR,
         at,
-        &format!("exclude site s{site} --reason chaos --yes --out {file}"),
+        &format!("exclude site s{site} --reason chaos --file-only --yes --out {file}"),
     )?;
     world.desk.insist_on(&[0, 4], COORDINATOR, at, &format!("submit {file}"))?;
 

@@ -1,4 +1,5 @@
 //! What must hold: the invariants always, and healing once the faults have ended.
 
+pub mod claims;
 pub mod healing;
 pub mod safety;

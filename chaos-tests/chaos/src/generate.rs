@@ -93,7 +93,7 @@ pub fn schedule(seed: u64) -> Schedule {
         random.round(act, &faults, timings);
     }
 
-    Schedule { nodes, timings, delay, steps: random.steps }
+    Schedule { nodes, timings, delay, owners: seed, steps: random.steps }
 }
 
 impl Generator {

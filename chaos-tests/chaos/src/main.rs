@@ -1,5 +1,5 @@
-//! Runs real daemons and agents in network namespaces under random faults and acts of operators.
-//! Checks the invariants, and that the federation heals by itself.
+//! Runs real daemons and agents in network namespaces under random faults, and acts of operators
+//! and owners. Checks the invariants, and that the federation heals by itself.
 //!
 //! ```text
 //! seed ── generate ──▶ schedule ── run ──▶ faults, acts ──▶ world: machines, agents, desk, load ──▶ check
@@ -18,6 +18,7 @@ mod faults;
 mod interrupt;
 mod load;
 mod machine;
+mod owners;
 mod release;
 mod run;
 mod shop;
@@ -171,8 +172,8 @@ impl Summary {
             counts.kinds.iter().map(|(kind, count)| format!("{kind} {count}")).collect();
         println!("in the runs that passed:\n  faults and acts: {}", kinds.join(", "));
         println!(
-            "  acknowledged writes: {}\n  longest time to heal: {:.1?}",
-            counts.acknowledged, counts.longest_healing
+            "  acknowledged writes: {}\n  claims: {}\n  longest time to heal: {:.1?}",
+            counts.acknowledged, counts.claims, counts.longest_healing
         );
     }
 }

@@ -10,9 +10,11 @@ use tokio::runtime::Handle;
 use verbund_kit::Serving;
 use verbund_kit::serving::Span;
 
-use crate::check::{healing, safety};
+use crate::check::{claims, healing, safety};
+use crate::desk::CUSTOMER;
 use crate::faults::{Faults, Void};
-use crate::schedule::{Fault, Schedule, Step};
+use crate::owners::{Owners, PREFIX, Task};
+use crate::schedule::{Act, Fault, Schedule, Step};
 use crate::world::World;
 
 /// The length of a fault that the standard timings ride out, and how long to look for its
@@ -26,6 +28,7 @@ pub struct Counts {
     /// Faults and acts by kind.
     pub kinds: BTreeMap<String, usize>,
     pub acknowledged: usize,
+    pub claims: usize,
     pub longest_healing: Duration,
 }
 
@@ -35,11 +38,15 @@ impl Counts {
             *self.kinds.entry(kind).or_default() += count;
         }
         self.acknowledged += other.acknowledged;
+        self.claims += other.claims;
         self.longest_healing = self.longest_healing.max(other.longest_healing);
     }
 }
 
 struct Run {
+    owners: Owners,
+    /// The task of the owners while the federation heals.
+    calm_task: Task,
     world: World,
     faults: Faults,
     counts: Counts,
@@ -51,6 +58,8 @@ struct Run {
 pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Counts> {
     let world = World::found(runtime, directory, schedule).context("setting the federation up")?;
     let mut run = Run {
+        owners: Owners::start(&world, schedule.owners)?,
+        calm_task: Task::Rest,
         world,
         faults: Faults::default(),
         counts: Counts::default(),
@@ -64,8 +73,11 @@ pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Cou
         Err(error) if !error.is::<Void>() => return Err(error),
         planned => planned,
     };
+    run.calm_task =
+        Task::Clear(run.world.members().map(|(_, site)| site.agent.name.clone()).collect());
     run.steps(&[Step::Heal])?;
 
+    run.check_claims()?;
     run.world.stop_load(u64::MAX);
     safety::check(&run.world)?;
     planned?;
@@ -94,6 +106,7 @@ impl Run {
         if let Some(kind) = step.kind() {
             *self.counts.kinds.entry(kind).or_default() += 1;
         }
+        self.wake_owners(step)?;
 
         let mut remark = String::new();
         match step {
@@ -111,13 +124,50 @@ impl Run {
         Ok(remark)
     }
 
+    /// Lets the owners act during a step, unless it needs a calm federation, or would wait until
+    /// they move their workloads.
+    fn wake_owners(&self, step: Step) -> Result<()> {
+        use Act::{Drain, Exclude, Leave, Suspend};
+
+        if !matches!(
+            step,
+            Step::Heal | Step::Blip(_) | Step::Act(Drain(_) | Exclude(_) | Leave(_) | Suspend(_))
+        ) {
+            let World { desk, shop, .. } = &self.world;
+            let customer = shop.as_ref().map(|_| desk.context(CUSTOMER, self.world.first_node(1)?));
+            self.owners.set(Task::Act { customer: customer.transpose()? });
+        }
+        Ok(())
+    }
+
+    /// Ends the owners, and compares their orders with what the clusters have deleted.
+    fn check_claims(&mut self) -> Result<()> {
+        let (done, world) = (self.owners.end()?, &self.world);
+        let markers = claims::read(&world.testbed.directory())?;
+        let members: Vec<&str> =
+            world.members().map(|(_, site)| site.agent.name.as_str()).collect();
+
+        let serving = Serving::read(world.sites.values().map(|site| &site.agent))?;
+        let has_served = !serving.of(&format!("{PREFIX}1")).is_empty();
+        ensure!(!has_served || !markers.is_empty(), "no cluster has logged a claim");
+        claims::check(&markers, &done.orders, &members, &world.record.paused_agents)?;
+
+        self.counts.claims = markers.len();
+        self.counts
+            .kinds
+            .extend(done.kinds.iter().map(|(kind, count)| (format!("owner-{kind}"), *count)));
+        Ok(())
+    }
+
     /// Returns the time from the last fault or act until the federation had healed.
     fn heal(&mut self) -> Result<Duration> {
         if self.faults.is_open() {
             self.step(Step::Repair)?;
         }
 
-        let healed = healing::wait(&mut self.world, &mut self.faults, self.calm_since);
+        self.owners.set(self.calm_task.clone());
+        let healed =
+            healing::wait(&mut self.world, &mut self.faults, &self.owners, self.calm_since);
         // Two copies are worse than none, so they are reported first.
         safety::exclusive_workloads(&self.world)?;
 

@@ -16,6 +16,9 @@ pub struct Schedule {
     pub timings: Profile,
     /// True if the links between sites have 30 ms of delay, with jitter.
     pub delay: bool,
+    /// The seed of the owners' acts, which run beside the steps.
+    #[serde(default)]
+    pub owners: u64,
     pub steps: Vec<Step>,
 }
 
@@ -161,13 +164,13 @@ impl fmt::Display for Step {
 /// Writes JSON with one step in each line, so that people can shorten a schedule by hand.
 impl fmt::Display for Schedule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { nodes, timings, delay, steps } = self;
+        let Self { nodes, timings, delay, owners, steps } = self;
         let timings = serde_json::to_string(timings).map_err(|_| fmt::Error)?;
         let steps: Vec<String> = steps.iter().map(|step| format!("  {step}")).collect();
 
         writeln!(
             f,
-            "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"steps\": ["
+            "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"owners\": {owners}, \"steps\": ["
         )?;
         write!(f, "{}\n]}}", steps.join(",\n"))
     }

@@ -16,6 +16,13 @@ use crate::desk::{COORDINATOR, CUSTOMER, OWNER};
 use crate::world::World;
 
 const ROLE: &str = "cloud-service-kunde";
+/// A further manifest of the template. The service may move without its content, and Verbund must
+/// still keep that.
+const CLAIM: &str = "    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: cache, annotations: {verbund.de/data: disposable}}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}
+";
 /// How long the clerk tries to order.
 const PATIENCE: Duration = Duration::from_secs(90);
 
@@ -83,8 +90,10 @@ fn create_parties(world: &World) -> Result<()> {
     let (desk, at) = (&world.desk, world.any_node()?);
     let (key, portal_key) =
         (desk.new_key(CUSTOMER, KeyLabel::User)?, desk.new_key(USER, KeyLabel::User)?);
-    let (entry, template) =
-        (desk.file("entry.yaml", ENTRY)?, desk.file("template.yaml", TEMPLATE)?);
+    let (entry, template) = (
+        desk.file("entry.yaml", ENTRY)?,
+        desk.file("template.yaml", &format!("{TEMPLATE}{CLAIM}"))?,
+    );
     let value = desk.file("value", "app")?;
     let values = format!("--from-file username={value} --from-file password={value}");
     let administrator = format!("--administrator admin --administrator-key {key}");

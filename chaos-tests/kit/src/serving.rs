@@ -17,7 +17,7 @@ const ENDED: &str = "workload stopped serving in the simulated cluster";
 /// The same in earlier releases, whose agents run during the test of an update.
 const ENDED_EARLIER: &str = "serves no more in the simulated cluster";
 /// Written by the kit when it kills an agent, which also ends its simulated cluster.
-const KILLED: &str = "killed, and the simulated cluster with it";
+pub const KILLED: &str = "killed, and the simulated cluster with it";
 
 /// A period in which a workload served on a cluster. Times are RFC 3339 in UTC, so they sort as
 /// text.
@@ -108,7 +108,8 @@ fn end(span: &mut Span, time: &str) {
     span.until.get_or_insert_with(|| time.to_owned());
 }
 
-fn field<'a>(said: &'a str, name: &str) -> Result<&'a str> {
+/// Returns the value of a field in a line of an agent's log.
+pub fn field<'a>(said: &'a str, name: &str) -> Result<&'a str> {
     let words = said.split_whitespace().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
     words.with_context(|| format!("no {name} in {said:?}"))
 }

@@ -11,6 +11,7 @@ mod database;
 mod faults;
 mod history;
 mod instances;
+mod kept;
 mod random;
 mod refusals;
 mod report;

@@ -16,9 +16,15 @@ use verbund_model::{
 
 use crate::port::SessionInfo;
 
-/// The kinds that the last release does not know.
-const LATER_KINDS: [Kind; 5] =
-    [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent];
+/// The kinds that earlier releases do not know.
+const LATER_KINDS: [Kind; 6] = [
+    Kind::NodeAbsence,
+    Kind::DatabaseCheck,
+    Kind::DataCopy,
+    Kind::SignIn,
+    Kind::OrderEvent,
+    Kind::StoredData,
+];
 
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a
 /// kind that they do not know, so later kinds are sent only on request.

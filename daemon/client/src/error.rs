@@ -187,7 +187,14 @@ pub fn of_release(refusal: &Refusal) -> Option<String> {
     if what.is("release_needs_change") {
         Some(t!("release-change-remedy", workload = workload))
     } else {
-        let for_people = ["release_needs_person", "release_in_freeze", "release_drops_freeze"];
+        let for_people = [
+            "release_needs_person",
+            "release_in_freeze",
+            "release_drops_freeze",
+            "release_changes_field",
+            "release_deletes_consent",
+            "release_moves_copy",
+        ];
         for_people.iter().any(|sentence| what.is(sentence)).then(|| t!("release-person-remedy"))
     }
 }

@@ -46,9 +46,11 @@ impl Client {
         let (method, body) = match question {
             Question::Clear(_) => (Method::DELETE, Vec::new()),
             Question::DryRun(asked) => (Method::POST, serde_json::to_vec(&asked.workload)?),
-            Question::Logs(_) | Question::Events(_) | Question::Data(_) | Question::Rollout(_) => {
-                (Method::GET, Vec::new())
-            }
+            Question::Logs(_)
+            | Question::Events(_)
+            | Question::Data(_)
+            | Question::Stored(_)
+            | Question::Rollout(_) => (Method::GET, Vec::new()),
         };
         let (path, signed) = (path(question, cluster), question_bytes(question));
         self.ask_signed(&SignedRequest { method, path, body: body.into(), signed }).await
@@ -135,9 +137,16 @@ fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
         Question::Events(_) => "events",
         Question::Rollout(_) => "rollout",
         Question::Data(_) => "data",
+        Question::Stored(_) => {
+            query.push(("usage", "true".to_owned()));
+            "data"
+        }
         Question::DryRun(_) => "dry-run",
         Question::Clear(clearing) => {
             query.push(("epoch", clearing.epoch.to_string()));
+            if !clearing.objects.is_empty() {
+                query.push(("objects", escape(&clearing.objects.join(","))));
+            }
             "data"
         }
         Question::Logs(LogQuery { workload: _, pod, container, tail, since, previous }) => {
@@ -173,7 +182,12 @@ mod tests {
             "/v1/workloads/kfz/data?cluster=nord-1"
         );
 
-        let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 7 };
+        let clearing = Clearing {
+            workload: workload.clone(),
+            cluster: cluster.clone(),
+            epoch: 7,
+            objects: Vec::new(),
+        };
         let cleared = path(&Question::Clear(clearing), Some(&cluster));
         assert_eq!(cleared, "/v1/workloads/kfz/data?epoch=7&cluster=nord-1");
 

@@ -159,10 +159,11 @@ impl Portal {
             Kind::SealingKey,
             Kind::OrganisationKey,
         ];
-        // Pages read the history of an order when they need it. Older sites know no sign-ins.
+        // Pages read the history of an order and stored data themselves. Older sites know no
+        // sign-ins.
         let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
         let is_needed = |kind: &Kind| match kind {
-            Kind::OrderEvent => false,
+            Kind::OrderEvent | Kind::StoredData => false,
             Kind::SignIn => signs_in,
             _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),
         };

@@ -3,6 +3,8 @@
 mod certify;
 mod desired;
 mod opened;
+#[cfg(test)]
+mod owners;
 mod secrets;
 
 use std::collections::{BTreeMap, BTreeSet};

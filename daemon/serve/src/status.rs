@@ -89,7 +89,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     notes.extend(absences::notes(&state, now));
     notes.extend(seen.ended_copies.iter().filter_map(ended_copy));
     let of_volumes = about.volumes.notices(&state);
-    notes.extend(of_volumes.note);
+    notes.extend(of_volumes.notes);
 
     Status {
         federation: FederationRef {
@@ -147,7 +147,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(about.measurer.warnings())
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
-            .chain(of_volumes.warning)
+            .chain(of_volumes.warnings)
             .collect(),
         alarms: excluded::alarm(node, &about.site)
             .into_iter()

@@ -1,9 +1,9 @@
-//! Notices about workloads whose volumes are not copied to other sites.
+//! Notices about workloads whose volumes are not copied to other sites, or not safely.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use verbund_agent_core::claims;
+use verbund_agent_core::claims::{self, databases};
 use verbund_api::status::Notice;
 use verbund_machine::State;
 use verbund_model::WorkloadName;
@@ -18,14 +18,22 @@ const SHOWN: usize = 5;
 /// Stores which workloads have such volumes. The status is read every few seconds, but manifests
 /// only once for each version.
 #[derive(Default)]
-pub struct Volumes(Mutex<BTreeMap<WorkloadName, (u64, bool)>>);
+pub struct Volumes(Mutex<BTreeMap<WorkloadName, (u64, Found)>>);
+
+#[derive(Clone, Copy)]
+struct Found {
+    /// The content of a volume stays behind.
+    stays: bool,
+    /// A volume that is copied seems to hold a running database.
+    database: bool,
+}
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct VolumeNotices {
     /// About workloads that a user moves.
-    pub note: Option<Notice>,
-    /// About workloads that would move automatically and start with empty volumes.
-    pub warning: Option<Notice>,
+    pub notes: Vec<Notice>,
+    /// About workloads that would move automatically and start with empty or damaged volumes.
+    pub warnings: Vec<Notice>,
 }
 
 impl Volumes {
@@ -34,28 +42,55 @@ impl Volumes {
         // After a panic while the lock was held, the stored results are still valid.
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let before = std::mem::take(&mut *known);
-        let (mut asks, mut moves) = (Group::default(), Group::default());
+        let (mut stays, mut databases) = (Groups::default(), Groups::default());
 
         for held in state.workloads().filter(|held| !held.value.deleting) {
             let workload = &held.value;
-            let stay = match before.get(&workload.name) {
-                Some((version, stay)) if *version == held.version => *stay,
-                _ => !claims::staying(&workload.spec).is_empty(),
+            let found = match before.get(&workload.name) {
+                Some((version, found)) if *version == held.version => *found,
+                _ => Found {
+                    stays: !claims::staying(&workload.spec).is_empty(),
+                    database: !databases::suspected(&workload.spec).is_empty(),
+                },
             };
-            known.insert(workload.name.clone(), (held.version, stay));
-            if stay {
-                let automatic = workload.spec.failover.is_automatic();
-                if automatic { &mut moves } else { &mut asks }.add(&workload.name, held.changed);
+            known.insert(workload.name.clone(), (held.version, found));
+
+            let automatic = workload.spec.failover.is_automatic()
+                && state.inventory().local_claims(&workload.name).is_none();
+            for (applies, groups) in [(found.stays, &mut stays), (found.database, &mut databases)] {
+                let group = if automatic { &mut groups.moves } else { &mut groups.asks };
+                if applies {
+                    group.add(&workload.name, held.changed);
+                }
             }
         }
 
-        VolumeNotices {
-            note: asks.notice("volumes-stay", |names| t!("volumes-status-ask", workloads = names)),
-            warning: moves.notice("moves-without-volumes", |names| {
+        let notes = [
+            stays.asks.notice("volumes-stay", |names| t!("volumes-status-ask", workloads = names)),
+            databases.asks.notice("database-in-volumes", |names| {
+                t!("volumes-status-database", workloads = names)
+            }),
+        ];
+        let warnings = [
+            stays.moves.notice("moves-without-volumes", |names| {
                 t!("volumes-status-automatic", workloads = names)
             }),
+            databases.moves.notice("moves-with-live-copy", |names| {
+                t!("volumes-status-database-automatic", workloads = names)
+            }),
+        ];
+        VolumeNotices {
+            notes: notes.into_iter().flatten().collect(),
+            warnings: warnings.into_iter().flatten().collect(),
         }
     }
+}
+
+/// Workloads with the same finding, by whether they fail over automatically.
+#[derive(Default)]
+struct Groups {
+    asks: Group,
+    moves: Group,
 }
 
 /// Workloads in the same notice.

@@ -6,7 +6,7 @@
 //! no other node in this. Answers only pass through: no log, state or file of a daemon contains
 //! them.
 
-mod authorise;
+pub(crate) mod authorise;
 mod reports;
 
 use std::sync::Arc;

@@ -245,16 +245,24 @@ fn open_keys(
             .remedy(t!("join-no-keys-remedy", command = command)));
     }
 
-    let opened = SiteKeys::open(
-        &keys,
-        Unlocking::to_open(passphrases.of_site(config, tell), &keys)?.access(),
-    )?;
+    let source = passphrases.of_site(config, tell);
+    let unlocking = match &options.custody {
+        // This access refuses keys in files. The site would look safer than it is.
+        Some(token) => Unlocking::to_add(source, &keys, Some(token.clone()))?,
+        None => Unlocking::to_open(source, &keys)?,
+    };
+    let opened = SiteKeys::open(&keys, unlocking.access())?;
     if *opened.trust_domain() != trust_domain {
         let (found, wanted) = (opened.trust_domain().to_string(), trust_domain.to_string());
         let (site, organisation) =
             (opened.trust_domain().site.to_string(), token.organisation.to_string());
         return Err(Failure::new(t!("join-other-keys", found = found, wanted = wanted))
             .remedy(t!("join-other-keys-remedy", site = site, organisation = organisation)));
+    }
+
+    if let Some(url) = options.pki_url.as_ref().filter(|url| opened.publication() != Some(url)) {
+        let warning = t!("join-other-pki-url", url = url.to_string());
+        tell(&format!("{}: {warning}", t!("warning-prefix")));
     }
     Ok(opened)
 }

@@ -11,6 +11,7 @@ use verbund_join::enrolment::Enrolment;
 use verbund_keys::secret::SealingContext;
 use verbund_keys::{PassphraseSource, SiteKeys, reseal_secret};
 use verbund_model::resource::SealedSecret;
+use verbund_model::view::Kind;
 use verbund_model::{Command, SecretName, SiteName, WorkloadName};
 use verbund_operations::workloads::secret::recipients::{self, Recipients};
 use verbund_operations::workloads::secret::{Put, existing};
@@ -36,8 +37,9 @@ impl Preview {
     }
 }
 
-/// Finds the sites to add: those in `sites`, or else those at which the workload might run. Fails
-/// unless the secret's author has delegated this, and `directory` belongs to the same federation.
+/// Finds the sites to add: those in `sites`, or else those at which the workload might run. The
+/// secret of a deleted workload only follows the keys of its recipients. Fails unless the secret's
+/// author has delegated this, and `directory` belongs to the same federation.
 pub async fn preview(
     client: &Client,
     directory: &Path,
@@ -58,7 +60,12 @@ pub async fn preview(
         return Err(Failure::new(t!("node-other-federation", path = path)));
     }
 
-    let mut added = recipients::resolve(client, workload, sites).await?;
+    let is_deleted = client.get(Kind::Workload, workload.as_str()).await?.is_none();
+    let mut added = if is_deleted && sites.is_empty() {
+        recipients::present(client, &secret).await?
+    } else {
+        recipients::resolve(client, workload, sites).await?
+    };
     added.retain(|site, key| secret.sealed.recipients.get(site).is_none_or(|old| old.key != *key));
     Ok(Preview { secret, version, keys: keys_directory(directory), added })
 }

@@ -16,9 +16,10 @@ use verbund_operations::status::{
     Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings,
     judge, notice, role, to_prove, to_sign, verdict,
 };
+use verbund_operations::workloads::kept::Stored;
 use verbund_texts::{age, local, t};
 use verbund_view::kinds::standing;
-use verbund_view::{Cell, Paint, Table, Tone};
+use verbund_view::{Cell, Paint, Table, Tone, kept};
 
 use crate::app::App;
 use crate::output::{Format, print};
@@ -65,18 +66,22 @@ async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failu
         Waiting { upgrade: formats.ok().as_ref().and_then(upgrade::waits), ..waiting }
     };
 
-    let (others, placings, waiting) = tokio::join!(
+    let stored =
+        async { if is_excluded(status) { Stored::default() } else { Stored::read(client).await } };
+
+    let (others, placings, waiting, stored) = tokio::join!(
         client.other_statuses(&status.site),
         issues_of_placings(client, status),
-        waiting
+        waiting,
+        stored
     );
 
     let elsewhere = elsewhere(status, &others);
     let mut issues = judge(status, &elsewhere, placings);
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
 
-    app.output.value(&Everywhere { status, elsewhere }, || {
-        screen(status, &issues, &waiting, app.output.paint())
+    app.output.value(&Everywhere { status, elsewhere, stored: &stored }, || {
+        screen(status, &issues, &waiting, &stored, app.output.paint())
     })?;
     Ok(verdict(&issues))
 }
@@ -88,9 +93,17 @@ struct Everywhere<'a> {
     status: &'a Status,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     elsewhere: Vec<Elsewhere>,
+    #[serde(flatten)]
+    stored: &'a Stored,
 }
 
-fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Paint) -> String {
+fn screen(
+    status: &Status,
+    issues: &[StatusIssue],
+    waiting: &Waiting,
+    stored: &Stored,
+    paint: Paint,
+) -> String {
     let (tone, word) = match verdict(issues) {
         Exit::Ok => (Tone::Good, t!("status-good")),
         Exit::Warnings => (Tone::Warning, t!("status-warnings")),
@@ -106,8 +119,11 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
         };
         text += &format!("  {mark} {}\n", issue.text);
     }
-    for known in &status.notes {
-        text += &format!("  {} {}\n", paint.paint(Tone::Faint, "·"), notice(known));
+    let local_claims = stored.local_claims.iter().take(SHOWN).map(|one| one.text());
+    let more = stored.local_claims.len().saturating_sub(SHOWN);
+    let more = (more > 0).then(|| t!("data-local-more", count = more));
+    for note in status.notes.iter().map(notice).chain(local_claims).chain(more) {
+        text += &format!("  {} {note}\n", paint.paint(Tone::Faint, "·"));
     }
 
     for (title, table) in
@@ -119,6 +135,7 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
         }
     }
 
+    text += &kept_data(stored, status.now, paint);
     text += "\n";
     text += &facts(status).render();
     text += "\n";
@@ -128,6 +145,19 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     let said =
         t!("status-source", site = status.site.to_string(), node = node, time = local(status.now));
     text + "\n" + &paint.paint(Tone::Faint, &said) + "\n"
+}
+
+/// Lists the oldest kept data, in a paragraph of its own. Empty if there is none.
+fn kept_data(stored: &Stored, now: u64, paint: Paint) -> String {
+    let Some(advice) = kept::advice(&stored.kept_data) else { return String::new() };
+    let (shown, rest) = stored.kept_data.split_at(stored.kept_data.len().min(SHOWN));
+
+    let title = paint.paint(Tone::Strong, &t!("data-kept-title"));
+    let mut text = format!("\n{title}\n{}", kept::table(shown, now).render());
+    if !rest.is_empty() {
+        text += &format!("{}\n", t!("data-kept-more", count = rest.len()));
+    }
+    format!("{text}{advice}\n")
 }
 
 /// Returns a row for everything that waits for a decision, with the command for it.
@@ -282,7 +312,7 @@ mod tests {
         let (sites, exceptions) = (vec![waits("ost")], vec![waits("near")]);
         let waiting = Waiting { sites, proposals, exceptions, ..Waiting::default() };
 
-        let text = screen(&status, &[], &waiting, Paint::new(false));
+        let text = screen(&status, &[], &waiting, &Stored::default(), Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[0], "Everything is all right.");
 
@@ -334,7 +364,7 @@ mod tests {
             message,
         });
         assert_eq!(judged(&status), Exit::Ok);
-        let text = screen(&status, &[], &Waiting::default(), Paint::new(false));
+        let text = screen(&status, &[], &Waiting::default(), &Stored::default(), Paint::new(false));
         assert!(text.lines().nth(1).unwrap().contains("four organisations"), "{text}");
     }
 
@@ -364,7 +394,8 @@ mod tests {
             "no node can be replaced without a quorum: {told:?}"
         );
 
-        let text = screen(&status, &told, &Waiting::default(), Paint::new(false));
+        let text =
+            screen(&status, &told, &Waiting::default(), &Stored::default(), Paint::new(false));
         assert!(
             text.contains(&t!(
                 "status-quorum-lost",
@@ -399,7 +430,8 @@ mod tests {
         let mut excluded = status.clone();
         excluded.sites[1].standing = verbund_model::resource::Standing::Excluded;
         assert_eq!(judged(&excluded), Exit::Ok);
-        let text = screen(&excluded, &[], &Waiting::default(), Paint::new(false));
+        let text =
+            screen(&excluded, &[], &Waiting::default(), &Stored::default(), Paint::new(false));
         let row = text.lines().find(|line| line.starts_with("sued ")).unwrap();
         assert!(row.contains(&t!("standing-excluded")), "{text}");
 

@@ -139,6 +139,28 @@ fn kept_files(clusters: &Value) -> String {
     all.filter_map(|(_, files)| files["kept"].as_u64()).fold(0, u64::saturating_add).to_string()
 }
 
+/// Returns the names of the stored objects that are kept, or of the others.
+fn stored_objects(objects: &Value, kept: bool) -> String {
+    let all = objects.as_array().into_iter().flatten();
+    text(
+        &all.filter(|one| (one["usage"] == "kept") == kept)
+            .map(|one| one["name"].clone())
+            .collect(),
+    )
+}
+
+fn used_objects(objects: &Value) -> String {
+    stored_objects(objects, false)
+}
+
+fn kept_objects(objects: &Value) -> String {
+    stored_objects(objects, true)
+}
+
+fn millis(value: &Value) -> String {
+    value.as_u64().map_or_else(|| text(value), verbund_texts::local)
+}
+
 fn count(value: &Value) -> String {
     value.as_array().map_or_else(|| "-".to_owned(), |items| items.len().to_string())
 }
@@ -523,6 +545,12 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-files", copied_files),
             column!("column-kept": "/status/clusters", kept_files),
             column!("workload-copied-secrets": "/status/secrets", fields),
+        ],
+        Kind::StoredData => &[
+            column!("column-organisation": "/spec/organisation"),
+            column!("column-in-use": "/status/objects", used_objects),
+            column!("column-kept": "/status/objects", kept_objects),
+            column!("column-kept-since": "/status/keptSince", millis),
         ],
         Kind::Zone => &[
             column!("column-organisations": "/spec/organisations"),

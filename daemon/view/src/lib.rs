@@ -9,6 +9,7 @@ pub mod drills;
 pub mod events;
 pub mod files;
 pub mod focus;
+pub mod kept;
 pub mod kinds;
 pub mod numbers;
 pub mod offers;

@@ -11,7 +11,7 @@
 //! | Cloud-Service-Kunde | its own orders and consents; reporting incidents of workloads that hold its data |
 //! | user | write its own sealing key |
 //! | portal | write and end its sign-ins, and write its sealing key; nothing else, whatever other roles it has |
-//! | sign-in | with the roles that were lent: steps of orders except releasing data; incidents; applying and deleting the named workloads and their secrets |
+//! | sign-in | with the roles that were lent: steps of orders except releasing data; incidents, except closing those about vulnerabilities; applying and deleting the named workloads and their secrets, within the limits of a release |
 //! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; ending absences; its crypto abilities; confirming that it trusts a new anchor; measured evidence about its site and that site's clusters; vulnerabilities in these clusters |
 //! | node, coordinator | submit a directive, which proves itself |
 //! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
@@ -207,6 +207,11 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
             Needed::Role(Softwarebetreiber, Scope::Organisation(organisation))
         }
         C::DeleteWorkload { name } if is_orphaned(state, name) => Needed::Coordinator,
+        // The secrets of a deleted workload stay with its kept data.
+        C::DeleteSecret { workload, .. } if state.index.secrets.count(workload) > 0 => {
+            let owner = state.last_owner(workload);
+            Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
+        }
         C::DeleteWorkload { name: workload }
         | C::ApplySecret { workload, .. }
         | C::DeleteSecret { workload, .. }
@@ -278,6 +283,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::ReportCopies { cluster, .. }
         | C::ReportDatabase { cluster, .. }
         | C::ReportData { cluster, .. }
+        | C::ReportStored { cluster, .. }
         | C::Receipt { cluster, .. } => Needed::Agent(cluster),
     }
 }

@@ -73,6 +73,7 @@ impl CommandContext<'_> {
         self.note_life();
         self.settle_data_copies();
         self.settle_replications();
+        self.settle_last_places();
         self.settle_incidents();
         self.settle_meters();
         Ok(accepted)
@@ -240,6 +241,9 @@ impl CommandContext<'_> {
             }
             C::ReportData { cluster, workload, report } => {
                 self.report_data(cluster, workload, report)
+            }
+            C::ReportStored { cluster, workload, objects } => {
+                self.report_stored(cluster, workload, objects)
             }
             C::ChooseStandby { workload, cluster } => self.choose_standby(workload, cluster),
             C::RelocateWithKeptFiles { workload, to, emergency } => {

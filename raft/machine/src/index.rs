@@ -6,8 +6,8 @@ mod orders;
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner, LicenceVeto,
-    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn, UserRole, Verdict,
-    Workload,
+    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn, StoredData,
+    UserRole, Verdict, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
@@ -17,6 +17,7 @@ use verbund_planner::Inventory;
 
 pub(crate) use self::orders::Due;
 use self::orders::Orders;
+use crate::command::LastPlaces;
 use crate::object::Object;
 
 #[derive(Clone, Debug, Default)]
@@ -45,6 +46,10 @@ pub(crate) struct Index {
     pub(crate) vetoes: Sets<WorkloadName, SiteName>,
     pub(crate) veto_counts: OrdMap<SiteName, u64>,
     pub(crate) secrets: Sets<WorkloadName, SecretName>,
+    pub(crate) stored_at: Sets<ClusterName, WorkloadName>,
+    pub(crate) stored_of: Sets<WorkloadName, ClusterName>,
+    /// The number of stored objects in each cluster.
+    pub(crate) stored_objects: OrdMap<ClusterName, u64>,
     pub(crate) findings: Sets<SiteName, FindingName>,
     /// The workload of each DNS name.
     pub(crate) hosts: OrdMap<HostName, WorkloadName>,
@@ -154,6 +159,7 @@ impl Index {
             }
             Object::Statement(held) => self.orders.statement(&held.value, present),
             Object::SignIn(held) => self.sign_in(&held.value, present),
+            Object::StoredData(held) => self.stored_data(&held.value, present),
             _ => {}
         }
     }
@@ -194,6 +200,20 @@ impl Index {
         let SignIn { name, organisation, user, until, .. } = sign_in;
         self.sign_ins.set(organisation, (*until, *name), present);
         self.sign_ins_of_user.set(&(organisation.clone(), user.clone()), (*until, *name), present);
+    }
+
+    fn stored_data(&mut self, stored: &StoredData, present: bool) {
+        let StoredData { workload, cluster, objects, .. } = stored;
+        self.stored_at.set(cluster, workload.clone(), present);
+        self.stored_of.set(workload, cluster.clone(), present);
+
+        let (count, own) =
+            (self.stored_objects.entry(cluster.clone()).or_default(), objects.len() as u64);
+        *count = if present { count.saturating_add(own) } else { count.saturating_sub(own) };
+    }
+
+    pub(crate) fn put_last_places(&mut self, workload: &WorkloadName, places: &LastPlaces) {
+        self.inventory.put_last_places(workload, &places.clusters, &places.with_local_claims);
     }
 
     fn workload(&mut self, workload: &Workload, present: bool) {
@@ -299,6 +319,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Replication(held) => inventory.put_replication(&held.value),
         Object::DatabaseCheck(held) => inventory.put_lag(&held.value.workload, held.value.lag),
         Object::DataCopy(held) => inventory.put_data_copy(&held.value),
+        Object::StoredData(held) => inventory.put_stored(&held.value),
         Object::Evidence(held) => inventory.put_evidence(&held.value),
         Object::EvidenceReview(held) if held.value.accepted => {
             inventory.remove_rejection(&held.value.evidence)
@@ -327,6 +348,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Replication(held) => inventory.remove_replication(&held.value.workload),
         Object::DatabaseCheck(held) => inventory.put_lag(&held.value.workload, None),
         Object::DataCopy(held) => inventory.remove_data_copy(&held.value.workload),
+        Object::StoredData(held) => inventory.remove_stored(&held.value),
         Object::Evidence(held) => inventory.remove_evidence(&held.value.name),
         Object::EvidenceReview(held) => inventory.remove_rejection(&held.value.evidence),
         Object::Exception(held) => inventory.remove_exception(&held.value.name),

@@ -55,11 +55,15 @@ mod written;
 
 pub use alarm::Alarm;
 pub use apply::Applied;
-pub use command::{check_lent_stage, check_manifest, is_from_person, offer_digest, offer_of};
+pub use command::{
+    check_lent_fields, check_lent_stage, check_manifest, is_from_person, offer_digest, offer_of,
+};
 pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
-pub use format::{DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, RELEASES, RULES, SIGN_INS};
+pub use format::{
+    DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, RELEASES, RULES, SIGN_INS, STORED_DATA,
+};
 pub use impact::{Impact, Moved, Quorum};
 pub use log::{LogEntry, LogId, Membership};
 pub use object::{Held, Object, schemas};

@@ -124,6 +124,8 @@ pub const MAX_RECIPIENTS: u64 = 64;
 pub const MAX_TEXT: u64 = 1_000;
 /// Copies that one report names.
 pub const MAX_REPORTS: u64 = 1_024;
+/// Stored objects of a cluster, above which its agent can only add objects of its present copies.
+pub const MAX_STORED_OBJECTS: u64 = 16_384;
 /// Open incidents of a workload that people reported.
 pub const MAX_OPEN_REPORTS: u64 = 16;
 /// Suspensions in force at the same time.

@@ -57,6 +57,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ReportCopies { .. }
         | C::ReportDatabase { .. }
         | C::ReportData { .. }
+        | C::ReportStored { .. }
         | C::ReportVulnerability { .. }
         | C::ReportCrypto { .. }
         | C::CloseMonth {}

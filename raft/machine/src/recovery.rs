@@ -291,15 +291,6 @@ impl State {
         self.tables.last_epochs.get(name).map(|last| last.0)
     }
 
-    /// Returns true if the log has never placed a workload of this name, but entries that a
-    /// recovery dropped may have.
-    #[must_use]
-    pub fn may_have_lost(&self, name: &WorkloadName) -> bool {
-        self.federation().value.generation > 0
-            && self.placement(name).is_none()
-            && !self.tables.last_epochs.contains(name)
-    }
-
     /// Returns the recoveries that were carried out, each with the index at which its generation
     /// began.
     pub fn recoveries(&self) -> impl Iterator<Item = (u64, &RecordedDirective, &Recovery)> {

@@ -8,14 +8,15 @@ use std::borrow::Cow;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
-    KeyOwner, Millis, RegisteredKey, RoleBinding, SignIn, User, UserRole,
+    KeyOwner, Millis, RegisteredKey, RoleBinding, SignIn, User, UserRole, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Command, KeyId, OrgName, Refusal, UserId, WorkloadName, WrittenResource};
 
 use crate::authority::{Needed, Scope};
-use crate::command::form;
+use crate::command::{check_lent_fields, form, is_about_vulnerability};
 use crate::command_context::{CommandContext, conflict, invalid, within};
+use crate::format::LISTED_RELEASES;
 use crate::limits::{
     KEPT_SIGN_IN, MAX_ORGANISATION_SIGN_INS, MAX_SIGN_IN, MAX_SIGN_IN_SOURCE,
     MAX_SIGN_IN_WORKLOADS, MAX_USER_SIGN_INS,
@@ -159,6 +160,11 @@ impl State {
                 Ok(())
             }
             C::OpenIncident { workload, .. } => self.check_lent_incident(key, workload),
+            C::CloseIncident { name }
+                if is_about_vulnerability(name) && self.format() >= LISTED_RELEASES =>
+            {
+                self.check_personal(key)
+            }
             C::CloseIncident { name } => self
                 .incident(name)
                 .map_or(Ok(()), |held| self.check_lent_incident(key, &held.value.workload)),
@@ -167,6 +173,37 @@ impl State {
             | C::ApplySecret { workload, .. }
             | C::DeleteSecret { workload, .. } => self.check_lent_workload(key, workload),
             _ => self.check_personal(key),
+        }
+    }
+
+    /// Fails if a sign-in would change a workload's customer or requirements, or close an incident
+    /// about a vulnerability, in a format whose replicas still accept that. A node asks this before
+    /// it submits a command. Apply must not.
+    pub fn check_lending_early(&self, key: &KeyId, command: &Command) -> Result<(), Refusal> {
+        if self.format() >= LISTED_RELEASES || self.sign_in(key).is_none() {
+            return Ok(());
+        }
+
+        // Apply refuses the workloads that the sign-in does not name, with the better reason.
+        let lent = |name: &WorkloadName| {
+            let old = self.workload(name).map(|held| &held.value);
+            old.filter(|_| self.check_lent_workload(key, name).is_ok())
+        };
+        match command {
+            Command::CloseIncident { name } if is_about_vulnerability(name) => {
+                self.check_personal(key)
+            }
+            Command::DeleteWorkload { name } => {
+                lent(name).map_or(Ok(()), |old| check_lent_fields(old, None, self.format()))
+            }
+            Command::ApplyWorkload { name, customer, spec, .. } => {
+                lent(name).map_or(Ok(()), |old| {
+                    let (customer, spec) = (customer.clone(), spec.clone());
+                    let new = Workload { customer, spec, ..old.clone() };
+                    check_lent_fields(old, Some(&new), self.format())
+                })
+            }
+            _ => Ok(()),
         }
     }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
-use crate::command::{AwayPeriod, BeforeChange};
+use crate::command::{AwayPeriod, BeforeChange, LastPlaces};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
@@ -191,6 +191,7 @@ verbund_model::kinds!(tables! {
     away_periods: AwayPeriod,
     gaps: GapEnd,
     before_changes: BeforeChange,
+    last_places: LastPlaces,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -212,6 +213,9 @@ impl Tables {
         let has_rules = self.single.get(&()).is_some_and(|single| single.format >= RULES);
         let mut index = Index { has_rules, ..Index::default() };
         self.enter_resources(&mut index);
+        for (workload, places) in self.last_places.iter() {
+            index.put_last_places(workload, places);
+        }
         for ((key, number), session) in self.sessions.iter() {
             index.session_ends.insert((session.until, session.id), (*key, *number));
         }

@@ -18,7 +18,7 @@ use crate::resource::{
     CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject,
     Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs,
     Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature,
-    Suite, UserRole, VoterFinding, WorkloadSpec,
+    StoredObject, Suite, UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -134,8 +134,7 @@ pub enum Command {
         /// Key of the user (P-256).
         key: PublicKey,
     },
-    /// An administrator deletes a user, revokes all keys of the user, and deletes all role
-    /// bindings.
+    /// An administrator deletes a user with all role bindings, and revokes all keys of the user.
     DeleteUser {
         /// Name of the user's organisation.
         organisation: OrgName,
@@ -282,8 +281,7 @@ pub enum Command {
         /// Maintenance windows and freezes. Without any, planned moves may happen at any time.
         maintenance: Maintenance,
     },
-    /// An administrator sets the times at which planned moves of the organisation's workloads may
-    /// happen.
+    /// An administrator sets the times for planned moves of the organisation's workloads.
     SetOrganisationMaintenance {
         /// Name of the organisation.
         organisation: OrgName,
@@ -308,8 +306,7 @@ pub enum Command {
         /// Whether new workloads are kept away from the cluster.
         cordoned: bool,
     },
-    /// A Plattformbetreiber removes a cluster of its site. The cluster must not have any copies of
-    /// workloads.
+    /// A Plattformbetreiber removes a cluster of its site. It must not have copies of workloads.
     RemoveCluster {
         /// Name of the cluster.
         name: ClusterName,
@@ -324,8 +321,7 @@ pub enum Command {
         /// Name of the evidence.
         name: EvidenceName,
     },
-    /// A Plattformbetreiber refuses to run a workload at its site because of the workload's
-    /// licence.
+    /// A Plattformbetreiber refuses to run a workload at its site because of its licence.
     SetLicenceVeto {
         /// The licence veto.
         veto: LicenceVeto,
@@ -429,8 +425,7 @@ pub enum Command {
         workload: WorkloadName,
         /// Name of the target cluster.
         to: ClusterName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a
-        /// maintenance window.
+        /// Reason for an emergency change. With it, the move waits for no maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -439,8 +434,7 @@ pub enum Command {
     Failback {
         /// Name of the workload.
         workload: WorkloadName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a
-        /// maintenance window.
+        /// Reason for an emergency change. With it, the move waits for no maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -448,8 +442,7 @@ pub enum Command {
     StartDrill {
         /// Name of the workload.
         workload: WorkloadName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a
-        /// maintenance window.
+        /// Reason for an emergency change. With it, the move waits for no maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -585,8 +578,7 @@ pub enum Command {
     /// A coordinator shows that its key is still in use. This is necessary only after a year
     /// without any other change or approval.
     ProveCoordinator {},
-    /// A node removes a coordinator's key from the set of coordinators, because the key lapsed long
-    /// ago.
+    /// A node removes a coordinator's key from the set of coordinators, because it lapsed long ago.
     RetireCoordinator {
         /// Id of the key.
         key: KeyId,
@@ -676,8 +668,7 @@ pub enum Command {
         /// The new roles, which replace all previous ones.
         roles: BTreeSet<OrgRole>,
     },
-    /// A Softwarebetreiber agrees to take over a workload that a proposal hands to its
-    /// organisation.
+    /// A Softwarebetreiber agrees to take over a workload that is proposed for its organisation.
     TakeWorkload {
         /// Hash of the proposal.
         proposal: Hash,
@@ -775,8 +766,7 @@ pub enum Command {
         workload: WorkloadName,
         /// Name of the target cluster.
         to: ClusterName,
-        /// Reason for an emergency change. With it, the workload moves without waiting for a
-        /// maintenance window.
+        /// Reason for an emergency change. With it, the move waits for no maintenance window.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
@@ -796,5 +786,14 @@ pub enum Command {
         cluster: ClusterName,
         /// Name of the workload.
         workload: WorkloadName,
+    },
+    /// An agent reports the claims and kept objects that a workload has in its cluster.
+    ReportStored {
+        /// Name of the cluster.
+        cluster: ClusterName,
+        /// Name of the workload. It may have been deleted.
+        workload: WorkloadName,
+        /// The objects, at most 256. An empty list means that none is left.
+        objects: Vec<StoredObject>,
     },
 }

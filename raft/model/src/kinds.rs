@@ -351,6 +351,14 @@ macro_rules! kinds {
                     |event| (event.order.clone(), event.index);
                 status [] times ["at"]
             }
+            /// The claims and kept objects of a workload in one cluster, named `workload.cluster`.
+            /// It stays in the list after the workload was deleted.
+            StoredData: $crate::resource::StoredData {
+                "stored-data", "the stored data", 77;
+                all_stored_data, stored_data: ($crate::WorkloadName, $crate::ClusterName) =
+                    |stored| (stored.workload.clone(), stored.cluster.clone());
+                status ["objects", "keptSince", "keptTimes"] times []
+            }
         }
     };
 }

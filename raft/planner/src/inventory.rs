@@ -7,7 +7,7 @@ use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Cluster, Consent, CopyRole, DataCopy, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag,
     Lease, LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence, Replication,
-    SealedSecret, Site, SiteFacts, Standing, Workload,
+    SealedSecret, Site, SiteFacts, Standing, StoredData, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName,
@@ -55,6 +55,12 @@ pub struct Inventory {
     replications: OrdMap<WorkloadName, Arc<Replication>>,
     lags: OrdMap<WorkloadName, Lag>,
     data_copies: OrdMap<WorkloadName, Arc<DataCopy>>,
+    /// The clusters that report data of each workload.
+    stored: OrdMap<WorkloadName, OrdSet<ClusterName>>,
+    /// The clusters where each workload runs, or ran last.
+    last_places: OrdMap<WorkloadName, Arc<BTreeSet<ClusterName>>>,
+    /// The last places with claims that stay behind in a move. No set is empty.
+    local_claims: OrdMap<WorkloadName, Arc<BTreeSet<ClusterName>>>,
     pub(crate) reserved: OrdMap<ClusterName, Sum>,
     pub(crate) residents: OrdMap<ClusterName, OrdSet<WorkloadName>>,
     unsettled: OrdSet<WorkloadName>,
@@ -350,6 +356,47 @@ impl Inventory {
 
     pub(crate) fn data_copy(&self, workload: &WorkloadName) -> Option<&DataCopy> {
         self.data_copies.get(workload).map(Arc::as_ref)
+    }
+
+    pub fn put_stored(&mut self, stored: &StoredData) {
+        enter(&mut self.stored, stored.workload.clone(), stored.cluster.clone());
+    }
+
+    pub fn remove_stored(&mut self, stored: &StoredData) {
+        leave(&mut self.stored, &stored.workload, &stored.cluster);
+    }
+
+    /// Stores where a workload runs or ran last, and which of these clusters have claims that stay
+    /// behind in a move.
+    pub fn put_last_places(
+        &mut self,
+        workload: &WorkloadName,
+        clusters: &BTreeSet<ClusterName>,
+        with_local_claims: &BTreeSet<ClusterName>,
+    ) {
+        self.last_places.insert(workload.clone(), Arc::new(clusters.clone()));
+        if with_local_claims.is_empty() {
+            self.local_claims.remove(workload);
+        } else {
+            self.local_claims.insert(workload.clone(), Arc::new(with_local_claims.clone()));
+        }
+    }
+
+    /// Returns the clusters where a workload ran last, and still has data.
+    pub(crate) fn last_places_with_data(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Iterator<Item = &ClusterName> + use<'_> {
+        let stored = self.stored.get(workload);
+        let places = self.last_places.get(workload).into_iter().flat_map(|all| all.iter());
+        places.filter(move |cluster| stored.is_some_and(|stored| stored.contains(*cluster)))
+    }
+
+    /// Returns the clusters whose claims a workload would leave behind, or `None` if there are
+    /// none. Such a workload does not move by itself.
+    #[must_use]
+    pub fn local_claims(&self, workload: &WorkloadName) -> Option<&BTreeSet<ClusterName>> {
+        self.local_claims.get(workload).map(Arc::as_ref)
     }
 
     /// Returns true if the site of a cluster can open every Secret in a workload's `data.secrets`.

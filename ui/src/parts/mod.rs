@@ -11,6 +11,7 @@ pub mod exceptions;
 pub mod exclusion;
 pub mod frame;
 pub mod health;
+pub mod kept;
 pub mod me;
 pub mod offers;
 pub mod orders;

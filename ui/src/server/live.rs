@@ -50,6 +50,7 @@ pub struct Known {
     resources: Arc<Mirror>,
     /// A watch of all kinds leaves these out, so they have their own.
     data_copies: Mirror,
+    stored_data: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
     others: Mutex<(Millis, Vec<Status>)>,
@@ -100,7 +101,7 @@ impl Known {
 
     /// Keeps up to date what is not in the caller's mirror. Never returns.
     pub async fn follow_beside(&self, client: &Client) {
-        tokio::join!(self.poll_status(client), self.watch_data_copies(client));
+        tokio::join!(self.poll_status(client), self.watch_later_kinds(client));
     }
 
     /// Returns a receiver that is notified of each change.
@@ -251,18 +252,26 @@ impl Known {
                     tokio::time::sleep(STATUS_INTERVAL).await;
                 }
                 () = self.site_changed.notified() => {}
-                () = self.watch_data_copies(client) => {}
+                () = self.watch_later_kinds(client) => {}
             }
         }
     }
 
     /// Never returns.
-    async fn watch_data_copies(&self, client: &Client) {
+    async fn watch_later_kinds(&self, client: &Client) {
+        tokio::join!(
+            self.watch_kind(client, Kind::DataCopy),
+            self.watch_kind(client, Kind::StoredData)
+        );
+    }
+
+    async fn watch_kind(&self, client: &Client, kind: Kind) {
+        let mirror = self.mirror_of(kind);
         loop {
-            self.data_copies.begin_watch();
+            mirror.begin_watch();
             let each = |item: Watched| {
                 let is_first_state = matches!(item, Watched::Resource(_));
-                self.data_copies.see(item);
+                mirror.see(item);
                 if !is_first_state {
                     self.changed();
                 }
@@ -270,13 +279,17 @@ impl Known {
             };
 
             // Daemons of earlier releases do not know the kind.
-            let _unknown = client.watch_at(Consistency::Stale, &[Kind::DataCopy], None, each).await;
+            let _unknown = client.watch_at(Consistency::Stale, &[kind], None, each).await;
             tokio::time::sleep(DETAILS_INTERVAL).await;
         }
     }
 
     fn mirror_of(&self, kind: Kind) -> &Mirror {
-        if kind == Kind::DataCopy { &self.data_copies } else { &self.resources }
+        match kind {
+            Kind::DataCopy => &self.data_copies,
+            Kind::StoredData => &self.stored_data,
+            _ => &self.resources,
+        }
     }
 
     async fn poll_status(&self, client: &Client) {

@@ -74,7 +74,7 @@ impl Volume<'_> {
 pub fn find<'a>(claim: &'a str, manifests: &'a [Manifest]) -> Result<Volume<'a>, Unusable> {
     let declared = manifests.iter().find(|one| is_claim(&one.body) && one.key.name == claim);
     let made = manifests.iter().find_map(|one| {
-        let (_, template) = of_stateful_set(&one.body).find(|(name, _)| name == claim)?;
+        let (_, template) = made_by(one, manifests).find(|(name, _)| name == claim)?;
         Some((one, template))
     });
 
@@ -113,15 +113,29 @@ pub fn find<'a>(claim: &'a str, manifests: &'a [Manifest]) -> Result<Volume<'a>,
     Ok(Volume { claim, pod, pod_name, container, template })
 }
 
-/// Returns the names of the claims that a StatefulSet creates, each with its template. Returns
-/// nothing for other objects.
-pub(crate) fn of_stateful_set(body: &Value) -> impl Iterator<Item = (String, &Value)> {
+/// Returns the names of the claims that a StatefulSet creates, each with its template. An
+/// autoscaler in `all` counts with its maximum. Returns nothing for other objects.
+pub(crate) fn of_stateful_set<'a>(
+    body: &'a Value,
+    all: impl IntoIterator<Item = &'a Value>,
+) -> impl Iterator<Item = (String, &'a Value)> {
     /// More than a workload can list.
     const MAX_REPLICAS: u64 = 64;
 
     let spec = if body["kind"] == "StatefulSet" { &body["spec"] } else { &Value::Null };
+    let scalers = all.into_iter().map(|one| &one["spec"]).filter(|scaler| {
+        let target = &scaler["scaleTargetRef"];
+        target["kind"] == "StatefulSet" && target["name"] == body["metadata"]["name"]
+    });
+    // KEDA has the second field, which is 100 by default.
+    let maxima = scalers.map(|scaler| {
+        let most = scaler["maxReplicas"].as_u64().or(scaler["maxReplicaCount"].as_u64());
+        most.unwrap_or(MAX_REPLICAS)
+    });
+
     let first = spec["ordinals"]["start"].as_u64().unwrap_or(0);
-    let count = spec["replicas"].as_u64().unwrap_or(1).clamp(1, MAX_REPLICAS);
+    let count = maxima.fold(spec["replicas"].as_u64().unwrap_or(1), u64::max);
+    let count = count.clamp(1, MAX_REPLICAS);
 
     let name = |object: &Value| object["metadata"]["name"].as_str().unwrap_or_default().to_owned();
     items(&spec["volumeClaimTemplates"]).flat_map(move |template| {
@@ -131,9 +145,25 @@ pub(crate) fn of_stateful_set(body: &Value) -> impl Iterator<Item = (String, &Va
     })
 }
 
+/// Returns true if an object is a StatefulSet that creates this claim with some number of replicas.
+pub(crate) fn creates(body: &Value, claim: &str) -> bool {
+    fn without_number(name: &str) -> Option<&str> {
+        let (start, number) = name.rsplit_once('-')?;
+        number.parse::<u64>().is_ok().then_some(start)
+    }
+    of_stateful_set(body, []).any(|(name, _)| without_number(&name) == without_number(claim))
+}
+
+fn made_by<'a>(
+    set: &'a Manifest,
+    manifests: &'a [Manifest],
+) -> impl Iterator<Item = (String, &'a Value)> {
+    of_stateful_set(&set.body, manifests.iter().map(|one| &one.body))
+}
+
 fn all(manifests: &[Manifest]) -> Vec<String> {
     let declared = manifests.iter().filter(|one| is_claim(&one.body));
-    let made = manifests.iter().flat_map(|one| of_stateful_set(&one.body)).map(|(name, _)| name);
+    let made = manifests.iter().flat_map(|one| made_by(one, manifests)).map(|(name, _)| name);
     declared.map(|one| one.key.name.clone()).chain(made).collect()
 }
 

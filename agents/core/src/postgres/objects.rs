@@ -106,6 +106,7 @@ impl Database<'_> {
         );
         if let Some(log) = log {
             set(body, &["metadata", "annotations", names::LINEAGE], log.lineage.to_string());
+            set(body, &["metadata", "annotations", names::BEGAN], log.began.to_string());
         }
 
         self.add_settings(body);

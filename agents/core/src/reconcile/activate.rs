@@ -6,22 +6,24 @@ use std::sync::Arc;
 use verbund_model::resource::{CopyPhase, FenceLevel};
 
 use super::data::unopened;
-use super::hold::{is_held, is_paused};
-use super::own_objects::{self, OwnObjects};
 use super::{Work, fence};
 use crate::action::{Act, Why};
+use crate::deletion::{self, Deletion};
 use crate::desired::{DesiredCopy, DesiredRole, SecretContent};
 use crate::facts::Facts;
+use crate::hold::{is_held, is_paused};
 use crate::images::Images;
 use crate::manifest::Unfit;
 use crate::mirror::Mirror;
 use crate::names;
 use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy, ObservedObject, ObservedPod, Since};
+use crate::own_objects::{self, OwnObjects};
 use crate::postgres::{self, Database, Verdict};
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
+use crate::stored::Stock;
 use crate::{base, copied, files, pods};
 
 const COMPARING: &str = "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
@@ -112,7 +114,7 @@ impl Work<'_> {
 
                 // The workload is created by one command, and a later one adds its manifests. In
                 // between, the workload must not count as ready.
-                if copy.manifests.is_empty() && copy.sealed_manifests.is_empty() {
+                if !copy.has_manifests() {
                     progress.wait("the workload has no manifests yet".to_owned());
                 }
                 if let NamespaceState::Terminating { waits_for } = &observed.namespace {
@@ -170,6 +172,10 @@ impl Work<'_> {
                     self.ensure_namespace(copy, facts, observed, context, admitted, &mut progress);
                 let open = if awaited.is_some() { open.min(Admitted::Replicas) } else { open };
                 if facts.is_some() || !copy.is_exclusive() {
+                    let objects = desired.iter().map(|one| &*one.object);
+                    for act in postgres::certificates::renewal(copy, objects, observed) {
+                        self.push(act, Why::Changed);
+                    }
                     self.apply(copy, &desired, open, observed, &mut progress);
                     if desired
                         .iter()
@@ -209,12 +215,13 @@ impl Work<'_> {
     fn remove_standby(&mut self, copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
         let workload = self.workload.clone();
         let own = OwnObjects::of(workload.as_str(), observed);
-        let mut objects = own.in_order_of_removal(|key| own.get(key).is_some_and(is_standby_only));
+        let objects = own.in_order_of_removal(|key| own.get(key).is_some_and(is_standby_only));
         if let Some(left) = objects.first().map(ObjectKey::to_string) {
-            objects.retain(|key| !own.get(key).is_some_and(is_protected));
-            if !objects.is_empty() {
-                self.push(Act::Prune { objects }, Why::Changed);
-            }
+            let permit = |key: ObjectKey| {
+                let there = own.get(&key).filter(|there| !is_protected(there))?;
+                Deletion::of_standby_only(key, &there.live)
+            };
+            self.prune(objects.into_iter().filter_map(permit).collect(), Why::Changed);
             return Some(left);
         }
         let running = || {
@@ -298,7 +305,7 @@ impl Work<'_> {
         } else if let Some(key) = left.first() {
             progress.fail(format!(
                 "no replica runs here, because {key} has lost its annotation {}: both, but may own data; restore the annotation, or \
-                 delete the object",
+                 run \"verbund delete data\"",
                 names::ROLE
             ));
             Admitted::None
@@ -314,10 +321,15 @@ impl Work<'_> {
         let wants = |key: &ObjectKey| {
             desired.iter().find(|one| one.object.key.identity() == key.identity())
         };
+        let rests = |key: &ObjectKey| {
+            deletion::holds_data(key, observed)
+                && own.get(key).is_some_and(|there| deletion::halted(key, &there.live).is_none())
+        };
         let stale = own.in_order_of_removal(|key| {
             pods::template_path(&key.kind).is_some()
                 && !own.get(key).is_some_and(is_protected)
                 && !own.is_copier(key)
+                && (wants(key).is_some() || !rests(key))
                 && wants(key)
                     .is_none_or(|one| differs(&one.object, own.get(key)) == Some(Why::Changed))
         });
@@ -355,8 +367,15 @@ impl Work<'_> {
             epoch: copy.epoch.max(facts.map_or(0, |facts| facts.epoch)),
             images: context.images.map(Images::to_keep).unwrap_or_default(),
             mirror: context.mirror.map(Mirror::to_keep).unwrap_or_default(),
-            ..Facts::of(copy)
+            ..Facts::of(copy).within(self.federation)
         };
+
+        // Otherwise a renamed claim would not fit beside the kept one.
+        let mut amounts = files::amounts(copy);
+        if amounts.storage_bytes > 0 {
+            let kept = self.stock.as_ref().map_or(0, Stock::kept_bytes);
+            amounts.storage_bytes = amounts.storage_bytes.saturating_add(kept);
+        }
 
         let guarded = |object: Object, live: Option<&ObservedObject>| match live {
             Some(there) if copy.is_exclusive() => object.expecting(&there.live),
@@ -370,13 +389,7 @@ impl Work<'_> {
         };
 
         check(base::namespace_of(&wanted, copy), live);
-        check(
-            base::quota(
-                self.workload.as_str(),
-                (opens || standby).then_some(&files::amounts(copy)),
-            ),
-            quota,
-        );
+        check(base::quota(self.workload.as_str(), (opens || standby).then_some(&amounts)), quota);
         for object in base::rest(copy, context.settings) {
             let live = own.get(&object.key);
             check(object, live);
@@ -456,11 +469,24 @@ impl Work<'_> {
             }
         }
 
+        if copy.has_manifests() {
+            self.remove_leftovers(copy, desired, observed);
+        }
+    }
+
+    /// Removes the objects that have left the manifests, unless they hold data.
+    fn remove_leftovers(
+        &mut self,
+        copy: &DesiredCopy,
+        desired: &[DesiredObject],
+        observed: &ObservedCopy,
+    ) {
+        let workload = copy.workload.as_str();
+        let own = OwnObjects::of(workload, observed);
+
         // The Secrets stay as they are if their new values cannot be opened now.
         let sealed = |key: &ObjectKey| {
-            copy.secrets
-                .iter()
-                .any(|secret| secret.key(workload.as_str()).identity() == key.identity())
+            copy.secrets.iter().any(|secret| secret.key(workload).identity() == key.identity())
         };
         let keeps = |key: &ObjectKey| {
             sealed(key)
@@ -477,11 +503,20 @@ impl Work<'_> {
                 && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_expendable))
         };
 
-        let objects =
-            own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
-        if !objects.is_empty() {
-            self.push(Act::Prune { objects }, Why::LeftManifest);
+        let mut objects = Vec::new();
+        for key in own.in_order_of_removal(leaves) {
+            let Some(there) = own.get(&key).filter(|there| !is_protected(there)) else { continue };
+            let permit = Deletion::of_standby_only(key.clone(), &there.live)
+                .or_else(|| Deletion::without_data(key.clone(), observed, self.has_kept_data()));
+
+            if let Some(deletion) = permit {
+                objects.push(deletion);
+            } else if let Some(object) = deletion::halted(&key, &there.live) {
+                // Its pods would have an earlier epoch, and cause one fence after the other.
+                self.push(Act::Apply { object: Arc::new(object) }, Why::LeftManifest);
+            }
         }
+        self.prune(objects, Why::LeftManifest);
     }
 
     fn apply_one(
@@ -498,7 +533,7 @@ impl Work<'_> {
                 if pods::is_immutable(&key.kind) || is_of_another_type(object, &there.live) =>
             {
                 progress.wait(format!("{key}: being replaced"));
-                return self.push(Act::Prune { objects: vec![key.clone()] }, Why::Immutable);
+                return self.prune(Vec::from_iter(Deletion::to_replace(object)), Why::Immutable);
             }
             (Some(Why::Missing), _) => progress.wait(format!("{key}: not created yet")),
             (Some(Why::Changed), _) => progress.wait(format!("{key}: not updated yet")),

@@ -2,20 +2,22 @@
 
 use std::sync::Arc;
 
-use verbund_model::resource::{CopyPhase, Data, DataCopy, DataReport};
+use verbund_model::ClusterName;
+use verbund_model::resource::{CopyPhase, Data, DataCopy, DataReport, FileTrouble};
 
 use super::activate::differs;
-use super::own_objects::OwnObjects;
 use super::{SETTLE, Work};
 use crate::action::{Act, Why};
 use crate::content::Content;
 use crate::copied::{self, Copied};
+use crate::deletion::Deletion;
 use crate::desired::{DesiredCopy, DesiredData, DesiredRole};
 use crate::facts::Facts;
 use crate::files::{self, Copier, volumes};
 use crate::manifest::{self, Manifest};
 use crate::object::{Object, ObjectKey};
 use crate::observed::ObservedCopy;
+use crate::own_objects::OwnObjects;
 use crate::readiness::{self, Readiness};
 use crate::render::Context;
 
@@ -75,6 +77,9 @@ impl Work<'_> {
                 let act =
                     Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
                 vec![(act, Why::Changed)]
+            } else if !is_key && !is_source && live.is_some() && !volumes_follow(log, here) {
+                // The Secret here may be the only one that opens the files here.
+                Vec::new()
             } else if is_key || !is_source || (facts.fenced && is_foreign) {
                 copied.map(|copied| copied.writes(copy, live)).unwrap_or_default()
             } else {
@@ -135,9 +140,8 @@ impl Work<'_> {
         let objects = own.in_order_of_removal(|key| {
             own.is_copier(key) && !wanted.iter().any(|one| one.identity() == key.identity())
         });
-        if !objects.is_empty() {
-            self.push(Act::Prune { objects }, Why::LeftManifest);
-        }
+        let permit = |key| Deletion::without_data(key, observed, false);
+        self.prune(objects.into_iter().filter_map(permit).collect(), Why::LeftManifest);
         state
     }
 
@@ -198,6 +202,13 @@ fn seal(
     // In doubt, the sites that could open the last revision know these values.
     let same_values = is_in_log && old.is_none_or(|old| content.is_known_from(&old));
     Some(Act::SealSecret { name, content: Some(content), same_values })
+}
+
+/// Returns true if the volumes of a standby are known to be copies of the source's, or it has none.
+fn volumes_follow(log: &DataCopy, here: &ClusterName) -> bool {
+    let files = log.files_at(here);
+    log.volumes.is_empty()
+        || (files.complete_until.is_some() && !files.trouble.is_some_and(FileTrouble::needs_owner))
 }
 
 fn with_log(copy: &DesiredCopy) -> Option<(&DesiredData, &DataCopy)> {

@@ -6,12 +6,13 @@ use verbund_model::resource::{CopyPhase, DatabaseReport};
 
 use super::Work;
 use super::activate::differs;
-use super::own_objects::OwnObjects;
 use crate::action::{Act, Why};
+use crate::deletion::Deletion;
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
 use crate::object::Object;
 use crate::observed::ObservedCopy;
+use crate::own_objects::OwnObjects;
 use crate::postgres::{self, Database, Task};
 use crate::render::{Context, accepted_database, render};
 
@@ -82,10 +83,12 @@ impl Work<'_> {
             Task::Wait(reason) => (None, CopyPhase::Starting { reason }),
             Task::Keep(reason) => (None, CopyPhase::Failed { reason }),
             Task::Ask(report) => (Some(Act::ReportDatabase { report }), replacing()),
-            Task::Delete => (
-                Some(Act::Prune { objects: vec![postgres::key(copy, database.data())] }),
-                replacing(),
-            ),
+            Task::Delete => {
+                let (key, here) = (postgres::key(copy, database.data()), context.cluster.name);
+                let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
+                let deletion = log.and_then(|log| Deletion::of_replica(key, log, here));
+                (deletion.map(|one| Act::Prune { objects: vec![one] }), replacing())
+            }
         };
 
         match act {

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Work;
-use super::own_objects::OwnObjects;
 use crate::action::{Act, Why};
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
 use crate::observed::{NamespaceState, ObservedCopy};
+use crate::own_objects::OwnObjects;
 use crate::postgres::{self, Database};
 use crate::render::{Context, cut, render};
 use crate::{base, files, names};

@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::{OwnObjects, Work};
+use super::Work;
 use crate::action::{Act, Why};
 use crate::desired::DesiredCopy;
 use crate::observed::{ObservedCopy, ObservedPod};
+use crate::own_objects::OwnObjects;
 use crate::readiness;
 
 impl Work<'_> {

@@ -1,5 +1,6 @@
 mod copies;
 mod database;
+mod kept;
 mod mirror;
 mod random;
 mod releases;
@@ -16,15 +17,16 @@ use verbund_model::resource::CopyPhase;
 use self::toy::Toy;
 use super::*;
 use crate::images::{ImageConfig, ImageNeeds};
-use crate::names;
 use crate::object::{Object, Scope};
 use crate::observed::{ObservedObject, Since};
 use crate::samples::{
     self, ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, copy, deployment, service,
 };
+use crate::{names, pods};
 
-const HELD: Given = Given { right: Right::Held { generation: 7 }, quiet: SETTLE, floor: 0 };
-const LOST: Given = Given { right: Right::None, quiet: SETTLE, floor: 0 };
+const HELD: Given =
+    Given { right: Right::Held { generation: 7 }, quiet: SETTLE, floor: 0, federation: None };
+const LOST: Given = Given { right: Right::None, quiet: SETTLE, floor: 0, federation: None };
 
 fn bodies() -> Vec<serde_json::Value> {
     vec![deployment(), service(), config_map()]
@@ -70,7 +72,10 @@ fn acts(actions: &[Action]) -> Vec<&'static str> {
         Act::RestartPods { .. } => "restart",
         Act::MarkStopped { .. } => "mark",
         Act::SignReceipt { .. } => "receipt",
-        Act::Report { .. } | Act::ReportDatabase { .. } | Act::ReportData { .. } => "report",
+        Act::Report { .. }
+        | Act::ReportDatabase { .. }
+        | Act::ReportData { .. }
+        | Act::ReportStored { .. } => "report",
         Act::SealSecret { .. } => "seal",
     };
     actions.iter().map(|action| name(&action.act)).collect()
@@ -348,7 +353,7 @@ fn drift_is_repaired_and_removed_objects_are_pruned() {
     assert_eq!(acts(&actions), ["apply", "prune", "report"]);
     assert_eq!(actions[0].why, Why::Drifted { field: "spec".to_owned() });
     assert!(
-        matches!(&actions[1].act, Act::Prune { objects } if objects.len() == 1 && objects[0].name == "settings")
+        matches!(&actions[1].act, Act::Prune { objects } if objects.len() == 1 && objects[0].key().name == "settings")
     );
     assert!(toy.objects.contains_key(&foreign) && toy.objects.contains_key(&copied));
 }

@@ -20,6 +20,7 @@ impl ClusterFixture {
             images: None,
             mirror: None,
             database: None,
+            order: None,
         }
     }
 }

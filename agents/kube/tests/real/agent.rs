@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 use serde_json::Value;
 use verbund_agent_core::{
-    Act, Cluster, Context, DesiredCopy, DesiredRole, Driver as _, Given, MirrorNeeds, Object,
-    ObservedCopy, Right, Scopes, Settings, keys, reconcile,
+    Act, Clearing, Cluster, Context, DesiredCopy, DesiredRole, Driver as _, Given, MirrorNeeds,
+    Object, ObservedCopy, Right, Scopes, Settings, keys, reconcile,
 };
 use verbund_agent_kube::{Connection, KubeDriver, Options, connect};
 use verbund_model::resource::{Amounts, ApiKind, CopyPhase, Mode};
@@ -90,6 +90,7 @@ impl Agent {
             images: None,
             mirror: None,
             database: None,
+            order: None,
         }
     }
 
@@ -108,9 +109,18 @@ impl Agent {
         let needs = MirrorNeeds::of(copy, &observed, context.cluster, self.driver.has_mirror());
         let answers = self.driver.mirrored(&copy.workload, &needs.questions());
         let mirror = needs.answered(&answers);
-        let context = Context { mirror: Some(&mirror), ..context };
+        // These tests delete a workload together with its data.
+        let order =
+            Clearing::of_everything(copy.workload.clone(), self.cluster.clone(), copy.epoch);
+        let order = (copy.role == DesiredRole::Gone { deleted: true }).then_some(&order);
+        let context = Context { mirror: Some(&mirror), order, ..context };
 
-        let given = Given { right: Right::Held { generation: GENERATION }, quiet, floor: 0 };
+        let given = Given {
+            right: Right::Held { generation: GENERATION },
+            quiet,
+            floor: 0,
+            federation: None,
+        };
         let mut turn =
             Turn { phase: None, receipt: false, acts: 0, observed: Arc::clone(&observed) };
         for action in reconcile(&copy.workload, Some(copy), &observed, given, &context) {
@@ -133,8 +143,8 @@ impl Agent {
             | Act::CutTraffic { objects } => objects,
             Act::Apply { object } | Act::MarkStopped { object } => vec![object],
             Act::Prune { objects } => {
-                for key in objects {
-                    self.driver.delete(workload, &key).await?;
+                for deletion in objects {
+                    self.driver.delete(workload, &deletion).await?;
                 }
                 return Ok(());
             }
@@ -238,6 +248,8 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         release: None,
+        stored: None,
+        excluded: None,
         database: None,
         data: None,
         amounts: Amounts {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use verbund_agent_core::dry_run::{ToTry, closed_namespace, objects};
-use verbund_agent_core::{DesiredCopy, Driver as _, Object, TryOutcome, base};
+use verbund_agent_core::{DesiredCopy, Driver as _, Object, TryOutcome};
 
 use crate::agent::{Agent, PARALLEL, copy};
 
@@ -95,6 +95,5 @@ pub async fn predicts_what_applying_does(agent: &Agent) -> Result<()> {
         of(&copy("tried", PARALLEL, &MANIFEST.replace("a: b", "a: c"))?).await?
             == TryOutcome::Changed
     );
-    agent.driver.delete(&wanted.workload, &base::namespace_key("tried")).await?;
-    Ok(())
+    agent.remove(&wanted).await
 }

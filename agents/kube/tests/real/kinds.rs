@@ -148,7 +148,7 @@ async fn update_prunes_removed_objects(site: &Site, agent: &Agent) -> Result<Des
 
     let kinds = "configmaps,statefulsets,akten,services,secrets,deployments,daemonsets,jobs,cronjobs,ingresses,networkpolicies,roles";
     let left = site.kubectl(&["--namespace", NAME, "get", kinds, "-o", "name"]).await?;
-    for name in ["configmap/leaves", "statefulset.apps/data", "akte.example.de/eins"] {
+    for name in ["configmap/leaves", "statefulset.apps/data"] {
         ensure!(
             !left.lines().any(|line| line == name),
             "{name} is no longer in the manifest, but still exists"
@@ -156,6 +156,8 @@ async fn update_prunes_removed_objects(site: &Site, agent: &Agent) -> Result<Des
     }
 
     let there = [
+        // A custom resource may own data, so it stays until its owner orders its deletion.
+        "akte.example.de/eins",
         "configmap/settings",
         "configmap/strangers",
         "service/web",

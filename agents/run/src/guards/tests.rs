@@ -37,6 +37,8 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         release: None,
+        stored: None,
+        excluded: None,
         database: None,
         data: None,
         amounts: Amounts::default(),
@@ -47,7 +49,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
 fn desk() -> (Desk, Arc<Counting>) {
     let cluster = ClusterName::new("alpha").unwrap();
     let shared = Shared::new(AgentConfig::new(cluster.clone()), Arc::new(SystemClock));
-    shared.registered(Incarnation(1), 0);
+    shared.registered(Incarnation(1), None);
     let here = WorkloadName::new("here").unwrap();
     let workloads = [(here.clone(), Arc::new(copy(&here)))].into();
     let desired = Desired { index: 1, workloads, ..Desired::nothing(cluster) };

@@ -134,6 +134,7 @@ async fn volumes_of_a_moved_copy_are_removed_on_request() {
         workload: name("a"),
         cluster: cluster.parse().unwrap(),
         epoch: 2,
+        objects: Vec::new(),
     };
     assert!(
         answering.clear(&clearing("alpha")).unwrap_err().contains("has a copy at this cluster")

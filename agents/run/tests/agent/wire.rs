@@ -331,7 +331,12 @@ async fn agent_answers_its_daemons_questions() {
         questions.ask(&cluster, &Question::Data(workload.clone())).await,
         Ok(AgentAnswer::Data(Vec::new()))
     );
-    let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 1 };
+    let clearing = Clearing {
+        workload: workload.clone(),
+        cluster: cluster.clone(),
+        epoch: 1,
+        objects: Vec::new(),
+    };
     let cleared = questions.ask(&cluster, &Question::Clear(clearing)).await;
     assert!(
         cleared.unwrap_err().to_string().contains("not read the desired state yet"),

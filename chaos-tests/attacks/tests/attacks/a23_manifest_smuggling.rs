@@ -80,6 +80,8 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         secrets: Default::default(),
         sealed_manifests: Default::default(),
         release: None,
+        stored: None,
+        excluded: None,
         database: None,
         data: None,
         amounts: Amounts::default(),

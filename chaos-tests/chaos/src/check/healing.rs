@@ -16,6 +16,7 @@ use crate::desk::OWNER;
 use crate::faults::Faults;
 use crate::load::Progress;
 use crate::machine::{EVIDENCE_SECONDS, METRICS, Machine};
+use crate::owners::Owners;
 use crate::world::{Site, World, ZONE, ingress};
 
 /// The federation must have healed this long after the last fault.
@@ -33,7 +34,12 @@ const EXPECTED_WARNINGS: [&str; 1] = ["revocation-list-unpublished"];
 
 /// Waits until the federation has healed, and returns the time since `start`. Fails with what is
 /// still wrong.
-pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Duration> {
+pub fn wait(
+    world: &mut World,
+    faults: &mut Faults,
+    owners: &Owners,
+    start: Instant,
+) -> Result<Duration> {
     let before = world.load.as_ref().context("no client runs")?.progress();
     let (mut first_ends, mut down_since) = (None, BTreeMap::new());
 
@@ -41,7 +47,9 @@ pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Du
         crate::interrupt::check()?;
         faults.revive(world)?;
 
-        let healed = leases(world, &mut first_ends).and_then(|()| look(world, &before));
+        let healed = leases(world, &mut first_ends)
+            .and_then(|()| owners.expect_done())
+            .and_then(|()| look(world, &before));
         let took = start.elapsed();
         if took > HEALED_WITHIN {
             let wrong = healed.map_or_else(

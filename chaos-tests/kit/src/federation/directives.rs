@@ -47,8 +47,8 @@ impl Federation {
         (1..=self.settings.coordinators).try_for_each(register)
     }
 
-    /// As the first coordinator, creates and signs the exclusion of a site. Returns the output of
-    /// the command, and the path of the directive.
+    /// As the first coordinator, creates and signs the exclusion of a site, but does not submit it.
+    /// Returns the output of the command, and the path of the directive.
     pub fn draw_up(&self, site: usize, more: &[&str]) -> Result<(Said, String)> {
         self.draw_up_for("site", &self.sites[site].name, more)
     }
@@ -70,9 +70,10 @@ impl Federation {
             "--reason",
             "its operator sold the keys",
         ];
-        let said = self
-            .cli
-            .say(&[&arguments[..], &["--out", &file, "--yes", "-o", "json"], more].concat())?;
+        let mut options = vec!["--out", &file, "--yes", "-o", "json"];
+        // The caller decides when and where the directive is submitted.
+        options.extend((self.settings.threshold == 1).then_some("--file-only"));
+        let said = self.cli.say(&[&arguments[..], &options, more].concat())?;
         Ok((said, file))
     }
 

@@ -16,6 +16,7 @@ mod joining;
 mod leaving;
 mod manual_program;
 mod missing_lease;
+mod order_changes;
 mod ordering;
 mod page_decisions;
 mod page_faults;

@@ -205,7 +205,7 @@ async fn prune_deletes_only_what_matches_and_only_after_success() -> Result<()> 
     let (left, prune) = (team.file(&[a])?, "--prune kfz-test-*");
     team.expect(&format!("apply {left} --prune *"), 2, "not a pattern")?;
     team.expect(&format!("plan {left} {prune}"), 6, "deletes the workload kfz-test-b")?;
-    team.expect(&format!("apply {left} {prune}"), 2, "kfz-test-c with its volumes")?;
+    team.expect(&format!("plan {left} {prune}"), 6, "kfz-test-c, and keeps its data")?;
 
     let broken = team.file(&[workload("kfz-test-a", "fail", "production")])?;
     let said =
@@ -278,6 +278,10 @@ async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()>
         8,
         "stage",
     )?;
+    let mut lowered = kfz("start=2");
+    lowered["spec"]["requirements"]["confidentiality"] = "public".into();
+    let lowered = format!("apply {}", team.file(&[lowered])?);
+    job("4711")?.expect(&lowered, 8, "cannot change spec.requirements.confidentiality")?;
     ensure!(revision()? == sealed, "a refused job has sealed a secret");
 
     let soon = std::time::UNIX_EPOCH.elapsed()?.as_secs() + 25;

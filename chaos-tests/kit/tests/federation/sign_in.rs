@@ -415,7 +415,9 @@ async fn exclusion_names_the_customers_and_ends_a_sign_in_without_a_quorum() -> 
     let file = federation.cli.path("exclusion.json").display().to_string();
     let said = market.say(
         COORDINATOR,
-        &format!("exclude org o1 --reason sold --accept quorum-loss --yes --out {file}"),
+        &format!(
+            "exclude org o1 --reason sold --accept quorum-loss --file-only --yes --out {file}"
+        ),
     )?;
     ensure!(
         format!("{said:?}").contains("orders of kiel: 0 continue without a provider, 1 fail"),

@@ -68,7 +68,7 @@ impl<'a> Workload<'a> {
         self.repair().await?;
         step(&format!("{} is deleted", self.name), async || {
             if self.get(&["workloads", self.name]).is_ok() {
-                self.run(&["delete", "workload", self.name, "--yes"])?;
+                self.run(&["delete", "workload", self.name, "--accept", "data-loss", "--yes"])?;
             }
 
             let mut left = Vec::new();

@@ -223,6 +223,6 @@ async fn restore(
     });
     let rows = rows.await?;
 
-    trial.run(&["delete", "workload", RESTORED, "--yes"])?;
+    trial.run(&["delete", "workload", RESTORED, "--accept", "data-loss", "--yes"])?;
     Ok(rows)
 }

@@ -8,7 +8,9 @@ use clap::ValueEnum;
 use serde_json::Value;
 
 use super::trial::Trial;
-use super::{asynchronous, backups, closed, cost, faults, history, instances, refusals, upgrades};
+use super::{
+    asynchronous, backups, closed, cost, faults, history, instances, kept, refusals, upgrades,
+};
 use crate::failover::Loss;
 
 /// A fault or an action of a user. The cases run in this order.
@@ -77,6 +79,9 @@ pub enum Case {
     Backup,
     /// pgbench measures what a synchronous standby costs.
     Cost,
+    /// Owners rename and delete, an order ends, and a cluster joins another federation. Files and
+    /// rows stay until their owner orders the deletion.
+    Kept,
     /// Control: `synchronous` is removed by hand at the lost site. The checker must find missing
     /// rows.
     WithoutRule2,
@@ -205,6 +210,7 @@ impl Case {
             Self::LateStandby => instances::only_late_standby_left(trial, roles).await,
             Self::Backup => backups::restore_across_failover(trial, roles).await,
             Self::Cost => cost::measure(trial, roles).await,
+            Self::Kept => kept::data_outlives_ordinary_acts(trial, roles).await,
             Self::FailedUpgrade => upgrades::fail_and_go_back(trial, roles, "16.9").await,
             Self::MajorUpgrade => upgrades::upgrade(trial, roles, "16.9").await,
             Self::MinorUpgrade => upgrades::upgrade(trial, roles, "16.14").await,

@@ -61,7 +61,6 @@ pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {
 pub(super) async fn rejected_manifest(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (mut document, standby) = (trial.document(1), trial.database(roles.standby)?);
     let cluster = &mut document["spec"]["manifests"][0];
-    cluster["metadata"]["annotations"]["verbund.de/replace"] = "true".into();
     (cluster["spec"]["storage"]["size"], cluster["spec"]["postgresUID"]) =
         ("500Mi".into(), 1234.into());
     trial.try_apply(&document)?;

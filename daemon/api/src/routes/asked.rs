@@ -187,6 +187,17 @@ pub async fn rollout<F: Federation>(
     answer(&service, &caller, &headers, (Question::Rollout(workload), cluster), found).await
 }
 
+/// The query for a workload's data.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DataQuery {
+    /// Returns only results from this cluster.
+    cluster: Option<ClusterName>,
+    /// Whether to add the `usage` of each object. Agents before release 0.5 then do not answer.
+    #[serde(default)]
+    usage: bool,
+}
+
 pub fn describe_data(to: &mut Description) {
     of_workload(to.get(
         "/v1/workloads/{name}/data",
@@ -198,7 +209,7 @@ pub fn describe_data(to: &mut Description) {
         "Allowed for the same roles as the events. Without a cluster, all clusters are asked in which the workload may \
          have left data. Each site checks the caller itself. The answer is not stored.",
     )
-    .query::<EventsQuery>()
+    .query::<DataQuery>()
     .problems(&[ProblemKind::Malformed])
     .answers::<Answers<WorkloadData>>(200, "The objects in each cluster, or the reason why they are unknown.", &MARKS)
     .end();
@@ -210,14 +221,15 @@ pub async fn data<F: Federation>(
     caller: Caller,
     headers: HeaderMap,
     path: Result<Path<String>, PathRejection>,
-    parsed: Result<Query<EventsQuery>, QueryRejection>,
+    parsed: Result<Query<DataQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
     reader_name(&caller)?;
-    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
-    answer(&service, &caller, &headers, (Question::Data(workload), cluster), of_data).await
+    let (workload, DataQuery { cluster, usage }) = (workload_name(path)?, query(parsed)?);
+    let question = if usage { Question::Stored(workload) } else { Question::Data(workload) };
+    answer(&service, &caller, &headers, (question, cluster), of_data).await
 }
 
-/// The query to delete what a former copy left. The caller signs both values.
+/// The query to delete kept data. The caller signs all values.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ClearQuery {
@@ -226,6 +238,9 @@ pub struct ClearQuery {
     /// Last epoch of the workload, as in its placement. The request becomes void when the workload
     /// gets the next epoch.
     epoch: u64,
+    /// The kept objects to delete, each as `Kind/name`, separated by commas. Without it, everything
+    /// is deleted that a former copy left.
+    objects: Option<String>,
 }
 
 pub fn describe_clear(to: &mut Description) {
@@ -233,11 +248,11 @@ pub fn describe_clear(to: &mut Description) {
         "/v1/workloads/{name}/data",
         "clearData",
         "placement",
-        "Deletes what a former copy left in a cluster, including its namespace.",
+        "Deletes kept objects, or everything that a former copy left in a cluster, including its namespace.",
     ))
     .more(
-        "Allowed for the Softwarebetreiber of the workload's organisation, and only where no copy should run. The \
-         answer lists what was found; its deletion has then begun.",
+        "Allowed for the Softwarebetreiber of the workload's organisation. Where a copy should run, it must name \
+         the objects. The answer lists what was found; its deletion has then begun.",
     )
     .query::<ClearQuery>()
     .problems(&[ProblemKind::Conflict, ProblemKind::Malformed])
@@ -245,7 +260,7 @@ pub fn describe_clear(to: &mut Description) {
     .end();
 }
 
-/// Deletes what a copy left in a cluster when it moved away.
+/// Deletes kept data in a cluster.
 pub async fn clear<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
@@ -254,8 +269,9 @@ pub async fn clear<F: Federation>(
     parsed: Result<Query<ClearQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
     reader_name(&caller)?;
-    let (workload, ClearQuery { cluster, epoch }) = (workload_name(path)?, query(parsed)?);
-    let question = Question::Clear(Clearing { workload, cluster: cluster.clone(), epoch });
+    let (workload, ClearQuery { cluster, epoch, objects }) = (workload_name(path)?, query(parsed)?);
+    let objects = objects.iter().flat_map(|all| all.split(',')).map(str::to_owned).collect();
+    let question = Question::Clear(Clearing { workload, cluster: cluster.clone(), epoch, objects });
     answer(&service, &caller, &headers, (question, Some(cluster)), of_data).await
 }
 
@@ -410,7 +426,9 @@ async fn answer<F: Federation, T: Serialize>(
     // A stale read is enough: agents can answer without a quorum.
     let reading = service.read_for(caller, Consistency::Stale).await?;
     let marks = reading.headers();
+    // Data outlives its workload. The daemon knows whether one of this name was deleted.
     if !question.is_about_new()
+        && !question.is_about_remains()
         && reading.view.state.get(Kind::Workload, workload.as_str()).is_none()
     {
         return Err(Problem::from(Refusal::NotFound {

@@ -422,6 +422,7 @@ async fn resources_match_the_description() {
                 Kind::NodeAbsence,
             ],
             &[Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent],
+            &[Kind::StoredData],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

@@ -461,6 +461,13 @@ fn data_copy() -> DataCopy {
     }))
 }
 
+fn stored_data() -> StoredData {
+    read(json!({
+        "workload": "w", "cluster": "c", "organisation": "o", "keptSince": 1, "keptTimes": {"PersistentVolumeClaim/a": 1},
+        "objects": [{"kind": "PersistentVolumeClaim", "name": "a", "bytes": 1, "usage": "kept"}],
+    }))
+}
+
 fn data_reports() -> Vec<DataReport> {
     let sealed =
         read(json!({"revision": 1, "keys": ["tls"], "recipients": {}, "ciphertext": "AQ=="}));
@@ -533,6 +540,11 @@ fn commands() -> Vec<Command> {
             cluster: name("c"),
             workload: name("w"),
             report: data_reports().remove(0),
+        },
+        Command::ReportStored {
+            cluster: name("c"),
+            workload: name("w"),
+            objects: stored_data().objects,
         },
         Command::ChooseStandby { workload: name("w"), cluster: name("c") },
         Command::RelocateWithKeptFiles {
@@ -1005,6 +1017,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::Replication(held(replication())));
     objects.push(Object::DatabaseCheck(held(database_check())));
     objects.push(Object::DataCopy(held(data_copy())));
+    objects.push(Object::StoredData(held(stored_data())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     objects.push(Object::SealingKey(held(sealing_key())));

@@ -136,6 +136,7 @@ async fn leftover_data_is_listed_and_deleted() {
         class: None,
         phase: Some("Bound".into()),
         created: None,
+        usage: None,
     };
     let data = WorkloadData { epoch: 3, closed: None, removing: None, objects: vec![object] };
     let gone = CopyAnswer {
@@ -153,8 +154,12 @@ async fn leftover_data_is_listed_and_deleted() {
     assert_eq!(said["copies"][0]["found"][0]["objects"][0]["size"], "1Gi");
 
     // A deletion must name both the cluster and the epoch.
-    let clearing =
-        Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-a".parse().unwrap(), epoch: 4 };
+    let clearing = Clearing {
+        workload: "kfz".parse().unwrap(),
+        cluster: "nord-a".parse().unwrap(),
+        epoch: 4,
+        objects: Vec::new(),
+    };
     let question = Question::Clear(clearing);
     let proof = write_asked(&client.user.asked(&question));
     let delete = async |path: &str| {

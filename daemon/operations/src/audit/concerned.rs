@@ -300,6 +300,9 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                 C::ApplyEvidence { evidence } if evidence.kind.is_measured()
             ) || matches!(
                 command.as_ref(),
+                C::ReportStored { objects, .. } if !objects.is_empty()
+            ) || matches!(
+                command.as_ref(),
                 C::OpenSession {}
                     | C::OpenLease { .. }
                     | C::PlanNext { .. }

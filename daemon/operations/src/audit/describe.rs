@@ -288,6 +288,14 @@ fn command_told(state: &State, command: &Command) -> String {
         }
         C::ReportDatabase { cluster, workload, report } => database_told(cluster, workload, report),
         C::ReportData { cluster, workload, report } => data_told(cluster, workload, report),
+        C::ReportStored { cluster, workload, objects } => {
+            let (workload, cluster) = (workload.to_string(), cluster.to_string());
+            if objects.is_empty() {
+                t!("did-report-stored-none", workload = workload, cluster = cluster)
+            } else {
+                t!("did-report-stored", workload = workload, cluster = cluster)
+            }
+        }
         C::ProveCoordinator {} => t!("did-prove"),
         C::RetireCoordinator { key } => t!("did-retire-coordinator", key = key.0.short()),
         C::AppointCoordinators { signatures, .. } => {

@@ -2,6 +2,7 @@
 //! allowed.
 
 pub mod amounts;
+pub(crate) mod annotations;
 mod chart;
 mod dns;
 mod facts;
@@ -230,6 +231,7 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
     let left_out = left_out.iter().map(|(object, _)| leftovers::label(object)).collect();
     let (objects, volatile): (Vec<Value>, Vec<Volatile>) = kept.into_iter().unzip();
     leftovers::check(&objects)?;
+    annotations::check(&objects)?;
 
     let spec = &mut workload.spec;
     spec.manifests = at("manifests", objects.into())?;

@@ -79,8 +79,10 @@ impl Sharing {
     }
 }
 
-/// How an exclusion reaches the other coordinators.
+/// Where an exclusion goes after its first signature.
 pub enum Delivery {
+    /// To the sites, because one signature is enough.
+    Submit,
     File,
     /// In the log, where the member to be excluded can read it.
     Unsealed,
@@ -94,7 +96,7 @@ impl Delivery {
     #[must_use]
     pub const fn audience(&self) -> Option<Audience> {
         match self {
-            Self::File | Self::CannotSeal(_) => None,
+            Self::Submit | Self::File | Self::CannotSeal(_) => None,
             Self::Unsealed => Some(Audience::Everybody),
             Self::Sealed(_) => Some(Audience::Coordinators),
         }
@@ -112,8 +114,8 @@ pub async fn delivery(
     check_signer(federation, signer)?;
 
     Ok(match sharing {
-        _ if federation.coordinators.threshold == 1 => Delivery::File,
         Sharing::FileOnly => Delivery::File,
+        _ if federation.coordinators.threshold == 1 => Delivery::Submit,
         Sharing::Unsealed => Delivery::Unsealed,
         Sharing::Sealed => match Readers::read(lists, federation).await? {
             readers if readers.suffice_for(&signer) => Delivery::Sealed(readers),
@@ -161,6 +163,21 @@ mod tests {
             let signer = key_id(&federation.coordinators.keys[0]);
             let delivery = delivery(&NoSealingKeys, &federation, signer, sharing).await.unwrap();
             assert_eq!(delivery.audience(), audience);
+        }
+    }
+
+    #[tokio::test]
+    async fn only_signature_is_submitted_unless_a_file_is_wanted() {
+        for (threshold, sharing, is_submitted) in [
+            (1, Sharing::Sealed, true),
+            (1, Sharing::Unsealed, true),
+            (1, Sharing::FileOnly, false),
+            (2, Sharing::Sealed, false),
+        ] {
+            let federation = federation(threshold);
+            let signer = key_id(&federation.coordinators.keys[0]);
+            let delivery = delivery(&NoSealingKeys, &federation, signer, sharing).await.unwrap();
+            assert_eq!(matches!(delivery, Delivery::Submit), is_submitted);
         }
     }
 

@@ -63,7 +63,7 @@ pub async fn invite(
     let organisation = new.name.clone();
     if client.get(Kind::Site, site.as_str()).await?.is_none()
         && let Some(create) =
-            organisation::create_if_missing(client, new, administrator_key).await?
+            organisation::create_if_missing(client, new, administrator_key, tell).await?
     {
         let about = create.about.clone();
         if let accepted @ Accepted::Changed { .. } = client.write_if(create).await? {

@@ -65,19 +65,28 @@ pub fn create(new: New, administrator_key: PublicKey) -> Result<Change, Failure>
 
 /// Returns the change that creates the organisation of an invited site, or `None` if it exists.
 /// Fails if there is no administrator's key for that, or if the organisation exists and the key
-/// does not belong to one of its users.
+/// does not belong to one of its users. `tell` receives a warning if it exists with other roles or
+/// another display name than `new` asks for.
 pub(super) async fn create_if_missing(
     client: &Client,
     new: New,
     administrator_key: Option<PublicKey>,
+    tell: &(dyn Fn(&str) + Sync),
 ) -> Result<Option<Change>, Failure> {
     let name = new.name.to_string();
-    if client.get(Kind::Organisation, &name).await?.is_none() {
+    let Some(read) = client.get(Kind::Organisation, &name).await? else {
         let key = administrator_key.ok_or_else(|| {
             Failure::new(t!("invite-no-org", organisation = name))
                 .remedy(t!("invite-no-org-remedy"))
         })?;
         return create(new, key).map(Some);
+    };
+
+    let found: Organisation = from_resource(&read.value)?;
+    let has_roles = new.roles.is_empty() || found.roles == new.roles.iter().copied().collect();
+    if !has_roles || new.display_name.as_ref().is_some_and(|name| *name != found.display_name) {
+        let warning = t!("invite-org-stays", organisation = name.as_str());
+        tell(&format!("{}: {warning}", t!("warning-prefix")));
     }
 
     let Some(key) = administrator_key else { return Ok(None) };

@@ -6,9 +6,9 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
 use verbund_machine::Moved;
-use verbund_model::resource::{Millis, Suspension};
+use verbund_model::resource::{Millis, Organisation, Site, Standing, Suspension};
 use verbund_model::view::Kind;
-use verbund_model::{Command, SuspensionName, WrittenResource};
+use verbund_model::{Command, OrgName, SiteName, SuspensionName, WrittenResource};
 use verbund_texts::{listed, t};
 
 use super::member::Member;
@@ -90,6 +90,16 @@ pub fn resume(member: Member) -> Change {
             change(t!("about-resume-site", site = name.to_string()), Command::ResumeSite { name })
         }
     }
+}
+
+/// Returns the organisation of a site if it is suspended. Then resuming the site is not enough.
+pub async fn suspended_owner(client: &Client, site: &SiteName) -> Result<Option<OrgName>, Failure> {
+    let Some(site) = client.named::<Site>(Kind::Site, site.as_str()).await? else {
+        return Ok(None);
+    };
+    let owner =
+        client.named::<Organisation>(Kind::Organisation, site.organisation.as_str()).await?;
+    Ok(owner.filter(|owner| owner.standing == Standing::Suspended).map(|owner| owner.name.clone()))
 }
 
 /// Returns a name that no suspension has: that of the first member, with a number if it is taken.

@@ -5,16 +5,18 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
 use verbund_model::catalogue::{Order, OrderStep};
+use verbund_model::resource::Workload;
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, CatalogueName, Command, WorkloadName};
+use verbund_model::{Accepted, CatalogueName, ClusterName, Command, OrgName, WorkloadName};
 use verbund_texts::{listed, t};
 
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::documents::values::{deletable, user_role};
 use crate::members::{evidence, finding, invitation, node, policy, user};
+use crate::workloads::data::{self, erasing};
 use crate::workloads::silence::Silences;
-use crate::workloads::{cluster, consent, placing, secret, ticket};
+use crate::workloads::{cluster, consent, kept, placing, secret, ticket};
 
 /// What a deletion would do.
 pub struct Preview {
@@ -22,19 +24,23 @@ pub struct Preview {
     pub what: String,
     pub risks: Vec<Risk>,
     command: Command,
+    /// The workload whose data is deleted, too.
+    erased: Option<WorkloadName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Risk {
     /// The workload stops. `copies` says where it runs.
     Runs { workload: WorkloadName, copies: String },
+    /// The workload's data stays, or is deleted with it. `objects` has a line for each cluster.
+    Data { workload: WorkloadName, objects: Vec<String>, is_deleted: bool },
     /// This many orders continue without their catalogue entry.
     OpenOrders(usize),
 }
 
 impl action::Risk for Risk {
     fn loss(&self) -> Option<Loss> {
-        None
+        matches!(self, Self::Data { is_deleted: true, .. }).then_some(Loss::DataLoss)
     }
 
     fn text(&self) -> String {
@@ -42,20 +48,65 @@ impl action::Risk for Risk {
             Self::Runs { workload, copies } => {
                 t!("delete-runs", workload = workload.as_str(), copies = copies.as_str())
             }
+            Self::Data { workload: name, objects, is_deleted } => {
+                let (workload, objects) = (name.as_str(), objects.join("\n  "));
+                if *is_deleted {
+                    return format!("{}\n  {objects}", t!("delete-with-data", workload = workload));
+                }
+                let command = kept::delete_command(name, None);
+                let way_out = t!("delete-keeps-data-way", command = command);
+                format!("{}\n  {objects}\n{way_out}", t!("delete-keeps-data", workload = workload))
+            }
             Self::OpenOrders(count) => t!("order-entry-has-orders", count = *count),
         }
     }
 }
 
-/// Plans a deletion, and changes nothing. Fails if resources of this kind cannot be deleted.
-pub async fn preview(client: &Client, kind: Kind, name: &str) -> Result<Preview, Failure> {
+/// Fails if the resource belongs to another organisation than the user has named.
+pub async fn check_owner(
+    client: &Client,
+    kind: Kind,
+    name: &str,
+    named: &OrgName,
+) -> Result<(), Failure> {
+    let read = client.get(kind, name).await?;
+    let owner = read.as_ref().and_then(|read| read.value.spec["organisation"].as_str());
+
+    owner.filter(|owner| *owner != named.as_str()).map_or(Ok(()), |owner| {
+        let what = format!("{}/{name}", kind.plural());
+        Err(Failure::usage(t!(
+            "delete-other-owner",
+            what = what,
+            owner = owner,
+            named = named.as_str()
+        )))
+    })
+}
+
+/// Plans a deletion, and changes nothing. The data of a workload is part of it only if its loss is
+/// `accepted`. Fails if resources of this kind cannot be deleted.
+pub async fn preview(
+    client: &Client,
+    kind: Kind,
+    name: &str,
+    accepted: &[Loss],
+) -> Result<Preview, Failure> {
     let command = command(kind, name)?;
-    let risk = match &command {
-        Command::DeleteWorkload { name } => runs(client, name).await?,
-        Command::DeleteCatalogueEntry { name } => open_orders(client, name).await,
-        _ => None,
-    };
-    Ok(Preview { what: format!("{}/{name}", kind.plural()), risks: Vec::from_iter(risk), command })
+    let (mut risks, mut erased) = (Vec::new(), None);
+
+    match &command {
+        Command::DeleteWorkload { name } => {
+            erased = accepted.contains(&Loss::DataLoss).then(|| name.clone());
+            if erased.is_none() {
+                data::check_outlives_deletion(client, name).await?;
+            }
+            risks.extend(runs(client, name).await?);
+            risks.extend(stored(client, name, erased.is_some()).await);
+        }
+        Command::DeleteCatalogueEntry { name } => risks.extend(open_orders(client, name).await),
+        _ => {}
+    }
+    Ok(Preview { what: format!("{}/{name}", kind.plural()), risks, command, erased })
 }
 
 /// Deletes the resource. Fails if `version` is given, and the resource has another one.
@@ -67,12 +118,35 @@ pub async fn submit(
 ) -> Result<Accepted, SubmitError<Risk>> {
     action::check(&preview.risks, accepted)?;
 
+    // An earlier run may have ended between the workload and its data.
+    if let Some(name) = preview.erased.as_ref().filter(|_| preview.has_data())
+        && client
+            .named::<Workload>(Kind::Workload, name.as_str())
+            .await?
+            .is_none_or(|one| one.deleting)
+    {
+        return Ok(Accepted::Unchanged { version: 0 });
+    }
+
     let (about, command) = (preview.about(), preview.command.clone());
     let precondition = version.map(Precondition::Version);
     Ok(client.write_if(Change { about, command, precondition }).await?)
 }
 
+/// Follows [`submit`]. If the loss of a workload's data was accepted, waits until it has stopped, and
+/// deletes the data. Returns the clusters that had some.
+pub async fn erase(client: &Client, preview: &Preview) -> Result<Vec<ClusterName>, Failure> {
+    match &preview.erased {
+        Some(workload) => erasing::after_deletion(client, workload).await,
+        None => Ok(Vec::new()),
+    }
+}
+
 impl Preview {
+    fn has_data(&self) -> bool {
+        self.risks.iter().any(|risk| matches!(risk, Risk::Data { .. }))
+    }
+
     /// Names the deletion in messages about it.
     #[must_use]
     pub fn about(&self) -> String {
@@ -88,6 +162,22 @@ async fn runs(client: &Client, name: &WorkloadName) -> Result<Option<Risk>, Fail
 
     let copies = placing::line(&placement, &Silences::ask(client).await);
     Ok(Some(Risk::Runs { workload: name.clone(), copies }))
+}
+
+async fn stored(client: &Client, name: &WorkloadName, is_deleted: bool) -> Option<Risk> {
+    let line = |copy: &data::CopyData| {
+        let found = copy.found.iter().flatten().find(|found| data::has_data(found));
+        let objects = match found {
+            Some(found) => listed(found.objects.iter().map(data::named)),
+            None if copy.failed.is_some() && copy.role.is_some() => t!("delete-data-unknown"),
+            None => return None,
+        };
+        Some(format!("{}: {objects}", copy.cluster))
+    };
+
+    let objects: Vec<String> =
+        data::everywhere(client, name).await.ok()?.iter().filter_map(line).collect();
+    (!objects.is_empty()).then(|| Risk::Data { workload: name.clone(), objects, is_deleted })
 }
 
 async fn open_orders(client: &Client, entry: &CatalogueName) -> Option<Risk> {

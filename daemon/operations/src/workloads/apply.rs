@@ -6,6 +6,7 @@ mod preview;
 mod sources;
 #[cfg(test)]
 mod tests;
+pub(super) mod unread;
 mod versions;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +39,7 @@ use crate::services::catalogue;
 use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
 use crate::services::order::key::OrderKeys;
+pub use crate::workloads::prepare::Renew;
 use crate::workloads::prepare::{Ready, ready};
 use crate::workloads::rollout::{self, FirstStep, Pace};
 use crate::workloads::{database, volumes};
@@ -110,12 +112,11 @@ pub struct RequestedChanges {
 }
 
 /// How Secrets among manifests are treated.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub struct SecretsAmong {
     /// They stay in the manifests, unencrypted.
     pub plain_secrets: bool,
-    /// Values that charts generate are generated again instead of kept.
-    pub renew_secrets: bool,
+    pub renew: Renew,
 }
 
 /// Options for submitting the changes.
@@ -180,8 +181,8 @@ impl RequestedChanges {
     }
 
     /// Submits all changes, even if a workload then starts without the content of its volumes.
-    /// Changes of users go through [`submit`].
-    pub(crate) async fn carry_out(
+    /// It is private, so that every caller goes through [`preview`] and [`submit`].
+    async fn carry_out(
         mut self,
         client: &Client,
         how: &How<'_>,
@@ -193,6 +194,13 @@ impl RequestedChanges {
                     &commands[..]
             {
                 rules::notes(client, name, document).await?.iter().for_each(|note| tell(note));
+            }
+        }
+
+        // Generated values of a later workload must be refused before an earlier one is changed.
+        for described in self.workloads().skip(1) {
+            if described.volatile.iter().any(|places| !places.is_empty()) {
+                ready(client, described, &how.secrets).await?;
             }
         }
 
@@ -225,7 +233,7 @@ impl RequestedChanges {
         }
         let results = send(client, sequences, tell).await?;
         // Sites at which a workload may run only since this change could not be recipients before.
-        let as_it_is = SecretsAmong { renew_secrets: false, ..how.secrets };
+        let as_it_is = SecretsAmong { renew: Renew::Nothing, ..how.secrets };
 
         for described in &sealed {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;

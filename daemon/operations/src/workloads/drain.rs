@@ -46,7 +46,7 @@ use verbund_texts::t;
 use crate::cache::lists::runs_workloads;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::Origin;
-use crate::workloads::volumes::MissingVolumes;
+use crate::workloads::volumes::{MissingVolumes, Moving, Unchecked};
 use crate::workloads::{placing, volumes, why};
 
 /// The maximum number of clusters that are listed for a copy without a place.
@@ -78,9 +78,9 @@ pub struct CopyMove {
     /// The objects whose volumes start empty there.
     #[serde(rename = "startsEmpty", serialize_with = "objects")]
     pub without: Option<MissingVolumes>,
-    /// A translated text about what is unknown about its volumes.
+    /// Translated texts about what is unknown about its volumes.
     #[serde(skip)]
-    pub unknown: Option<String>,
+    pub unknown: Vec<String>,
     /// Why it stays; `None` if it moves.
     pub stays: Option<Obstacle>,
 }
@@ -200,9 +200,18 @@ impl CopyMove {
             (_, Mode::Exclusive { .. }) => Course::StopsFirst,
             (_, Mode::Parallel { .. }) => Course::KeepsServing,
         };
-        let unknown = volumes::sealed(workload).filter(|_| role == CopyRole::Active);
+        let unknown =
+            Vec::from_iter(volumes::sealed(workload).filter(|_| role == CopyRole::Active));
         let (workload, organisation) = (workload.name.clone(), workload.organisation.clone());
         Self { workload, organisation, role, course, to: None, without: None, unknown, stays: None }
+    }
+
+    /// Finds the volumes whose content a plan would leave behind.
+    async fn check_volumes(&mut self, client: &Client, placed: &PlacedWorkload, dry: &DryRun) {
+        let before = placed.placement.as_ref();
+        let moving = Moving::read(client, &placed.workload, before, &dry.plan.placement).await;
+        self.without = moving.missing;
+        self.unknown.extend(moving.unchecked.iter().map(Unchecked::text));
     }
 
     /// Describes why the copy stays.
@@ -433,7 +442,7 @@ impl<'a> Survey<'a> {
         match self.way(&placed, version, role, agreed).await {
             Ok(Some(way)) => {
                 copy.to = Some(way.to);
-                copy.without = MissingVolumes::read(client, &placed, &way.dry.plan.placement).await;
+                copy.check_volumes(client, &placed, &way.dry).await;
                 copy.stays = match way.dry.closed {
                     _ if self.own.as_ref() != Some(&copy.organisation) => Some(Obstacle::Foreign),
                     Some(refusal) if agreed.emergency.is_none() => {

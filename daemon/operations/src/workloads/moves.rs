@@ -26,7 +26,7 @@ use crate::changes::change;
 use crate::workloads::database::Successor;
 use crate::workloads::files::FileLoss;
 use crate::workloads::placing::PlacedWorkload;
-use crate::workloads::volumes::{self, MissingVolumes};
+use crate::workloads::volumes::{self, MissingVolumes, Moving, Unchecked};
 
 const KINDS: [Move; 4] = [Move::Relocate, Move::Failback, Move::Failover, Move::Drill];
 
@@ -62,9 +62,13 @@ pub struct Preview {
 pub enum Effect {
     /// The standby is on this cluster afterwards.
     Standby(ClusterName),
-    /// A planned move. Verbund cannot check the objects in `unchecked`, which the application
-    /// replicates itself.
-    HandsOver { stops_first: bool, unchecked: Vec<String> },
+    /// A planned move. It `loses_nothing` if the manifests and the agents prove that all data
+    /// follows.
+    HandsOver { stops_first: bool, loses_nothing: bool },
+    /// Verbund cannot check whether the data of these objects has reached the target.
+    Replicated(Vec<String>),
+    /// The data of these objects stays behind, as their owner has allowed.
+    Disposable(Vec<String>),
     /// The workload continues on a database that has every row.
     AllRows(Successor),
     /// A failover of a workload that replicates its data itself, with this RPO in seconds.
@@ -98,6 +102,11 @@ pub enum Risk {
     MissingVolumes(MissingVolumes),
     /// These sealed manifests may claim further volumes.
     SealedManifests(String),
+    UncheckedVolumes(Unchecked),
+    /// These claims seem to hold a database, whose copy a failover may find damaged.
+    DamagedDatabase(String),
+    /// The same claims in a drill. It stops the database first, so it cannot show that damage.
+    DrillHidesDamage(String),
     /// The workload demands a standby, and has none afterwards.
     NoStandby(WorkloadName),
 }
@@ -111,9 +120,12 @@ impl action::Risk for Risk {
             Self::MissingFiles(loss) => loss.needs_consent.then_some(Loss::DataLoss),
             Self::MissingVolumes(_) => Some(Loss::EmptyVolumes),
             Self::NoStandby(_) => Some(Loss::NoStandby),
-            Self::SealedManifests(_) | Self::KeptFilesStay { .. } | Self::KeptFilesReturn(_) => {
-                None
-            }
+            Self::SealedManifests(_)
+            | Self::UncheckedVolumes(_)
+            | Self::DamagedDatabase(_)
+            | Self::DrillHidesDamage(_)
+            | Self::KeptFilesStay { .. }
+            | Self::KeptFilesReturn(_) => None,
         }
     }
 
@@ -131,6 +143,11 @@ impl action::Risk for Risk {
             Self::KeptFilesReturn(returning) => returning.text(),
             Self::MissingVolumes(volumes) => volumes.text(),
             Self::SealedManifests(secrets) => t!("volumes-sealed", secrets = secrets.as_str()),
+            Self::UncheckedVolumes(unchecked) => unchecked.text(),
+            Self::DamagedDatabase(claims) => t!("volumes-database", claims = claims.as_str()),
+            Self::DrillHidesDamage(claims) => {
+                t!("volumes-database-drill", claims = claims.as_str())
+            }
             Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
         }
     }
@@ -141,13 +158,12 @@ impl Effect {
     pub fn text(&self) -> String {
         match self {
             Self::Standby(cluster) => t!("move-standby", cluster = cluster.to_string()),
-            Self::HandsOver { stops_first, unchecked } => {
+            Self::HandsOver { stops_first, loses_nothing } => {
                 let order = if *stops_first { t!("move-stops-first") } else { t!("move-overlaps") };
-                if unchecked.is_empty() {
-                    return t!("move-loses-nothing", order = order);
-                }
-                t!("move-unchecked", order = order, objects = listed(unchecked))
+                if *loses_nothing { t!("move-loses-nothing", order = order) } else { order }
             }
+            Self::Replicated(objects) => t!("move-unchecked", objects = listed(objects)),
+            Self::Disposable(objects) => t!("move-disposable", objects = listed(objects)),
             Self::AllRows(successor) => successor.text(),
             Self::Rpo(0) => t!("failover-rpo-none"),
             Self::Rpo(seconds) => t!("failover-rpo", seconds = *seconds),
@@ -236,14 +252,15 @@ impl Preview {
                     risks.push(Risk::MissingRows(successor))
                 }
                 Some(successor) => effects.push(Effect::AllRows(successor)),
-                None if facts.volumes.is_none() && !workload.spec.copies_files() => {
+                None if facts.volumes.missing.is_none() && !workload.spec.copies_files() => {
                     effects.push(Effect::Rpo(workload.spec.rpo))
                 }
                 None => {}
             }
             risks.extend(files::of_failover(&facts));
+            risks.extend(volumes::suspected(workload).map(Risk::DamagedDatabase));
         } else {
-            effects.extend(facts.volumes.is_none().then(|| hand_over(workload)));
+            effects.extend(hand_over(workload, &facts.volumes));
             effects.extend(
                 workload.spec.copies_files().then_some(Effect::LastFiles(workload.spec.rpo)),
             );
@@ -251,9 +268,13 @@ impl Preview {
             let kept = files::kept(&request, &facts);
             effects.extend((request.kept_files && kept.is_none()).then_some(Effect::NoKeptFiles));
             risks.extend(kept);
+
+            let suspected = volumes::suspected(workload).filter(|_| request.how == Move::Drill);
+            risks.extend(suspected.map(Risk::DrillHidesDamage));
         }
 
-        risks.extend(facts.volumes.map(Risk::MissingVolumes));
+        risks.extend(facts.volumes.missing.map(Risk::MissingVolumes));
+        risks.extend(facts.volumes.unchecked.into_iter().map(Risk::UncheckedVolumes));
         risks.extend(volumes::unseen(workload).map(Risk::SealedManifests));
 
         // A placement with a target is still under way, and gets its standby later.
@@ -349,11 +370,27 @@ pub fn no_standby(workload: &Workload, placement: &Placement) -> Option<Risk> {
     lacks.then(|| Risk::NoStandby(workload.name.clone()))
 }
 
-fn hand_over(workload: &Workload) -> Effect {
-    let replicated =
-        claims::of(&workload.spec).into_iter().filter(|claim| claim.way == Some(Way::Replicated));
-    Effect::HandsOver {
-        stops_first: matches!(workload.spec.mode, Mode::Exclusive { .. }),
-        unchecked: replicated.map(|claim| claim.object).collect(),
+/// Returns the effects of a planned move on the data.
+fn hand_over(workload: &Workload, moving: &Moving) -> Vec<Effect> {
+    let claims = claims::of(&workload.spec);
+    let objects = |way| -> Vec<String> {
+        claims.iter().filter(|one| one.way == Some(way)).map(|one| one.object.clone()).collect()
+    };
+    let (mut replicated, disposable) = (objects(Way::Replicated), objects(Way::Disposable));
+    // The claims of a custom resource are already named by that resource.
+    if claims.is_empty() {
+        replicated.extend(moving.declared.iter().map(|claim| format!("{} {claim}", claims::KIND)));
     }
+
+    let loses_nothing = claims.is_empty()
+        && moving.missing.is_none()
+        && moving.declared.is_empty()
+        && moving.unchecked.is_empty()
+        && volumes::unseen(workload).is_none();
+    let stops_first = matches!(workload.spec.mode, Mode::Exclusive { .. });
+
+    let mut effects = vec![Effect::HandsOver { stops_first, loses_nothing }];
+    effects.extend((!replicated.is_empty()).then_some(Effect::Replicated(replicated)));
+    effects.extend((!disposable.is_empty()).then_some(Effect::Disposable(disposable)));
+    effects
 }

@@ -26,6 +26,7 @@ use crate::workloads::apply::SecretsAmong;
 use crate::workloads::placing;
 use crate::workloads::prepare::ready;
 use crate::workloads::standby::{Check, planned_gaps};
+use crate::workloads::volumes::Applying;
 
 /// How long a cluster may take to remove the namespace of an earlier dry run.
 const REMOVAL: Duration = Duration::from_secs(30);
@@ -52,6 +53,8 @@ pub struct Planned {
     pub gaps: Vec<Check>,
     /// The rules that its manifests would break, for each cluster.
     pub broken: Vec<Report>,
+    /// What happens to its volumes.
+    pub volumes: Applying,
 }
 
 /// Plans a workload and changes nothing. With `server`, it also asks the API servers where the
@@ -81,6 +84,7 @@ pub async fn plan_one(
     let gaps =
         planned_gaps(client, &described.workload, ready.now.as_ref(), &dry.plan.placement).await?;
     let broken = rules::check_manifests(client, &described.workload, &dry.plan.placement).await?;
+    let volumes = Applying::of_plan(client, &ready, before.as_ref(), &dry.plan.placement).await;
     Ok(Planned {
         seals_again: ready.now.is_some() && ready.has_new_secrets(),
         workload: ready.workload,
@@ -92,6 +96,7 @@ pub async fn plan_one(
         server,
         gaps,
         broken,
+        volumes,
     })
 }
 

@@ -1,10 +1,12 @@
 //! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart
 //! would generate again are kept.
 
+mod clusters;
 mod format;
+mod generated;
+mod lost;
 mod note;
-
-use std::collections::BTreeSet;
+mod stored;
 
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
@@ -20,7 +22,10 @@ use verbund_model::view::Kind;
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use self::generated::Generated;
+pub use self::generated::Renew;
 use self::note::Note;
+use self::stored::Stored;
 use crate::documents::document::amounts::keep_stored;
 use crate::documents::document::{Described, volatile};
 use crate::workloads::apply::SecretsAmong;
@@ -33,7 +38,7 @@ use crate::workloads::{database, secret};
 
 /// The sealed secret with the Secrets from the manifests.
 const FIXED: &str = "manifest-secrets";
-/// Prefix of the sealed secrets with generated values from charts. Each of them is sealed once.
+/// Prefix of the sealed secrets with generated values from charts.
 const GENERATED: &str = "generated-";
 
 /// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
@@ -60,6 +65,8 @@ pub struct Ready {
     parts: Vec<Part>,
     /// Secrets that stay as they were sealed.
     kept: Vec<SealedSecret>,
+    /// Translated notes about its manifests.
+    remarks: Vec<String>,
 }
 
 /// A secret to be sealed.
@@ -73,7 +80,8 @@ struct Part {
     delegated: bool,
 }
 
-/// Compares a workload with the current state. Changes nothing.
+/// Compares a workload with the current state. Changes nothing. Fails if the values that its chart
+/// generates cannot be kept.
 pub async fn ready(
     client: &Client,
     described: &Described,
@@ -84,7 +92,7 @@ pub async fn ready(
     let now = read.as_ref().map(from_resource).transpose()?;
     let version = read.map_or(0, |read| read.metadata.resource_version);
 
-    let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
+    let Parted { mut workload, mut volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
     format::check(client, &workload, now.as_ref()).await?;
 
@@ -106,27 +114,33 @@ pub async fn ready(
         parts.push(Part { name, values: fixed, old, same, delegated: false });
     }
 
-    let mut missing: BTreeSet<&String> = generated.keys().collect();
-    for number in 1.. {
-        if missing.is_empty() {
-            break;
-        }
+    let keys = generated.keys().cloned().collect();
+    let stored = Stored::read(client, &name, now.as_ref(), &keys).await?;
+    let present = match &now {
+        Some(now) if how.plain_secrets => generated::unsealed(described, now),
+        _ => stored.keys(),
+    };
+    let mut remarks = Generated::of(described).check(&present, &how.renew)?;
+    remarks.extend(clusters::unknown(client, &described.workload).await?);
 
-        let (name, old) = existing(client, &name, format!("{GENERATED}{number}")).await?;
-        let before = missing.len();
-        if let Some((_, old)) = old.as_ref().filter(|_| !how.renew_secrets) {
-            missing.retain(|key| !old.sealed.keys.contains(*key));
-            if missing.len() < before {
-                workload.spec.sealed_manifests.insert(name);
-                kept.push(old.clone());
-            }
-            continue;
-        }
+    let fresh = Generated::of(described).fresh(&present, &how.renew);
+    let is_new = now
+        .as_ref()
+        .is_none_or(|now| now.spec.manifests.is_empty() && now.spec.sealed_manifests.is_empty());
+    let keys = lost::Keys { fresh, present: &present, are_all_lost: is_new && !stored.has_any() };
+    remarks.extend(keys.check(client, &name).await?);
 
-        let mut values = SecretValues::default();
-        for key in std::mem::take(&mut missing) {
-            values.insert(key.clone(), generated[key].clone());
-        }
+    for (name, old) in stored.kept(&how.renew) {
+        workload.spec.sealed_manifests.insert(name.clone());
+        kept.push(old.clone());
+    }
+
+    let mut values = SecretValues::default();
+    for (key, value) in generated.into_iter().filter(|(key, _)| !stored.keeps(key, &how.renew)) {
+        values.insert(key, value);
+    }
+    if !values.is_empty() {
+        let (name, old) = stored.free(client, &name, &how.renew).await?;
         workload.spec.sealed_manifests.insert(name.clone());
         // Only its sites will ever know these values, so they may seal them for further sites.
         parts.push(Part { name, values, old, same: false, delegated: true });
@@ -152,15 +166,16 @@ pub async fn ready(
         )));
     }
 
-    let scope = if how.renew_secrets {
+    let scope = if how.renew == Renew::All {
         Keep::Nothing
     } else if parts.iter().all(|part| part.same) {
         Keep::AllIfUnchanged
     } else {
         Keep::InSecrets
     };
+    how.renew.exempt(&workload, &mut volatile);
     keep(&mut workload, &volatile, now.as_ref(), scope);
-    Ok(Ready { workload, now, version, secrets: names, bound, parts, kept })
+    Ok(Ready { workload, now, version, secrets: names, bound, parts, kept, remarks })
 }
 
 /// The CA of a workload's database.
@@ -309,6 +324,8 @@ impl Ready {
             bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
         }
         bare.spec.manifests.clear();
+        // Values that a deleted workload has left are only parts of Secrets.
+        bare.spec.sealed_manifests.retain(|name| !holds_only_secrets(name));
         bare.spec.names.clear();
         bare
     }
@@ -362,7 +379,7 @@ impl Ready {
     pub fn notes(&self, plain: bool) -> Vec<String> {
         let advice = self.now.iter().flat_map(|now| Advice::of_change(now, &self.workload));
         let advice = advice.map(|advice| advice.text(self.workload.name.as_str()));
-        self.fate(plain).into_iter().chain(advice).collect()
+        self.fate(plain).into_iter().chain(self.remarks.clone()).chain(advice).collect()
     }
 
     /// Describes what happens to the Secrets among the manifests, if there are any.

@@ -1,7 +1,8 @@
 //! Deletes the workloads that have left a folder of documents. [`preview`] finds them, and [`submit`]
-//! deletes them.
+//! deletes them. Their data stays.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 use verbund_agent_core::claims;
 use verbund_client::failure::Failure;
@@ -13,8 +14,8 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, WorkloadName};
 use verbund_texts::t;
 
-use crate::action::{self, Loss, SubmitError};
-use crate::workloads::apply::{RequestedChanges, check_stage};
+use crate::action::Loss;
+use crate::workloads::apply::{RequestedChanges, check_stage, unread};
 use crate::workloads::data::{self, CopyData};
 
 /// A workload that would be deleted.
@@ -22,18 +23,14 @@ use crate::workloads::data::{self, CopyData};
 pub struct Surplus {
     pub name: WorkloadName,
     version: u64,
-    /// Its volumes are deleted with its namespace.
-    has_volumes: bool,
+    /// True if it may leave data, which only `delete data` removes.
+    pub has_volumes: bool,
 }
 
-impl action::Risk for Surplus {
-    fn loss(&self) -> Option<Loss> {
-        self.has_volumes.then_some(Loss::DataLoss)
-    }
-
-    fn text(&self) -> String {
+impl Surplus {
+    pub fn text(&self) -> String {
         match self.has_volumes {
-            true => t!("prune-with-volumes", workload = self.name.as_str()),
+            true => t!("prune-keeps-data", workload = self.name.as_str()),
             false => t!("prune-would", workload = self.name.as_str()),
         }
     }
@@ -46,11 +43,13 @@ pub fn pattern(text: &str) -> Result<String, String> {
 }
 
 /// Returns the workloads that match a pattern and are not in the documents. Only the organisations
-/// of the documents' workloads count, and workloads of orders never. Changes nothing.
+/// of the documents' workloads count, and workloads of orders never. Changes nothing. Fails if the
+/// document of such a workload is below one of the folders in `paths`.
 pub async fn preview(
     client: &Client,
     patterns: &[String],
     requested: &RequestedChanges,
+    paths: &[PathBuf],
 ) -> Result<Vec<Surplus>, Failure> {
     if patterns.is_empty() {
         return Ok(Vec::new());
@@ -83,6 +82,9 @@ pub async fn preview(
         all.retain(|(workload, _)| !orders.iter().any(|order| serves(order, &workload.name)));
     }
 
+    let names: Vec<&str> = all.iter().map(|(workload, _)| workload.name.as_str()).collect();
+    check_gone(paths, &names)?;
+
     let mut surplus = Vec::new();
     for (workload, version) in all {
         check_stage(client, Some(&workload), None)?;
@@ -106,19 +108,34 @@ async fn may_have_volumes(client: &Client, Workload { name, spec, .. }: &Workloa
         || !data::everywhere(client, name).await.is_ok_and(|all| !all.iter().any(has_claim))
 }
 
+/// Fails with each file below the folders that still describes one of the workloads.
+fn check_gone(paths: &[PathBuf], workloads: &[&str]) -> Result<(), Failure> {
+    let line = |(workload, file): (&str, PathBuf)| {
+        t!("prune-unread", workload = workload, file = file.display().to_string())
+    };
+
+    let lines: Vec<String> = unread::find(paths, workloads)?.into_iter().map(line).collect();
+    if lines.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::usage(lines.join("\n  ")).remedy(t!("prune-unread-remedy")))
+}
+
 /// Deletes the workloads, and returns the result for each. One that has changed since the preview
 /// stays.
 pub async fn submit(
     client: &Client,
     all: &[Surplus],
     accepted: &[Loss],
-) -> Result<Vec<Result<Accepted, Failure>>, SubmitError<Surplus>> {
-    action::check(all, accepted)?;
+) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
+    for one in all.iter().filter(|one| one.has_volumes && !accepted.contains(&Loss::DataLoss)) {
+        data::check_outlives_deletion(client, &one.name).await?;
+    }
 
     let delete = |Surplus { name, version, .. }: &Surplus| Change {
         about: t!("about-delete", what = format!("{}/{name}", Kind::Workload.plural())),
         command: Command::DeleteWorkload { name: name.clone() },
         precondition: Some(Precondition::Version(*version)),
     };
-    Ok(client.write_all(all.iter().map(delete).collect()).await?)
+    client.write_all(all.iter().map(delete).collect()).await
 }

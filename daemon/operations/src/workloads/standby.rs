@@ -311,6 +311,11 @@ impl Assessment<'_> {
             });
         }
 
+        if let Some(claims) = volumes::suspected(workload) {
+            self.add(Subject::Data, State::Unchecked, move || {
+                t!("standby-volumes-database", claims = claims.as_str())
+            });
+        }
         if let Some(secrets) = volumes::unseen(workload) {
             self.add(Subject::Data, State::Unchecked, move || {
                 t!("standby-volumes-sealed", secrets = secrets.as_str())

@@ -8,9 +8,9 @@ use verbund_agent_core::{
     Measuring, Release, SealedCopy,
 };
 use verbund_lease::Terms;
-use verbund_machine::{DATABASE_CHECKS, Held, State};
+use verbund_machine::{DATABASE_CHECKS, Held, STORED_DATA, State};
 use verbund_model::resource::{
-    Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, Workload, WorkloadSpec,
+    Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, StoredObject, Workload, WorkloadSpec,
 };
 use verbund_model::{Document, WorkloadName};
 
@@ -36,6 +36,10 @@ impl Copies {
         known: &BTreeSet<WorkloadName>,
         opening: &SecretOpener,
     ) -> Desired {
+        let organisations = state.organisations().map(|held| &held.value.name);
+        let excluded = organisations.filter(|name| state.is_excluded_organisation(name));
+        let excluded: Option<Arc<[_]>> = Some(excluded.cloned().collect());
+
         let mut workloads = BTreeMap::new();
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
@@ -51,16 +55,20 @@ impl Copies {
                     opening,
                 ),
                 release: Some(release(state, &workload, &copy)),
+                stored: stored(state, cluster, &name),
+                excluded: excluded.clone(),
                 ..wanted(&workload, &copy)
             };
             workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
         }
 
-        let lacking: Vec<_> =
-            known.iter().filter(|name| !workloads.contains_key(*name)).cloned().collect();
+        // The agent must also report that data is gone which somebody else has deleted.
+        let names = known.iter().cloned().chain(state.stored_at(&cluster.name));
+        let lacking: BTreeSet<_> = names.filter(|name| !workloads.contains_key(name)).collect();
         for name in lacking {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
+            let gone = DesiredCopy { excluded: excluded.clone(), ..gone };
             workloads.insert(name.clone(), self.keep(name, 0, gone, &[]));
         }
 
@@ -151,6 +159,7 @@ fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
     (a.epoch, a.role, &a.mode, a.generation, a.stop_budget)
         == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
         && (&a.database, &a.data, a.release) == (&b.database, &b.data, b.release)
+        && (&a.organisation, &a.stored, &a.excluded) == (&b.organisation, &b.stored, &b.excluded)
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
 }
@@ -178,6 +187,13 @@ fn release(state: &State, workload: &Held<Workload>, copy: &PlacedCopy) -> Relea
     }
 }
 
+/// Returns what the log knows about a workload's data in a cluster, if it accepts reports about that.
+fn stored(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Vec<StoredObject>> {
+    let known = state.stored_data(&(name.clone(), cluster.name.clone()));
+    let is_accepted = state.format() >= STORED_DATA && state.last_owner(name).is_some();
+    is_accepted.then(|| known.map(|held| held.value.objects.clone()).unwrap_or_default())
+}
+
 /// Returns the copy, still without its manifests.
 fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
     let Workload { name, organisation, spec, .. } = &workload.value;
@@ -200,6 +216,8 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         database: None,
         data: None,
         release: None,
+        stored: None,
+        excluded: None,
         amounts: spec.requirements.amounts.clone(),
     }
 }
@@ -208,7 +226,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
 fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<DesiredCopy> {
     let workload = state.workload(name).map(|held| &held.value);
     let of_site = || state.site(&cluster.site).map(|site| site.value.organisation.clone());
-    let organisation = workload.map(|workload| workload.organisation.clone()).or_else(of_site)?;
+    let organisation = state.last_owner(name).cloned().or_else(of_site)?;
 
     Some(DesiredCopy {
         workload: name.clone(),
@@ -216,11 +234,14 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         epoch: state
             .placement(name)
             .map(|placement| placement.value.epoch)
-            .or(state.deleted_epoch(name))
+            // With the epoch 0, the agent does not record the organisation, which is only a guess then.
+            .or(state.last_owner(name).and(state.deleted_epoch(name)))
             .unwrap_or(0),
-        // The volumes of a workload that a recovery dropped stay, so that its owner can apply it
-        // again.
-        role: DesiredRole::Gone { deleted: workload.is_none() && !state.may_have_lost(name) },
+        // A name that the log does not know may be that of another federation, or of a workload that
+        // a recovery dropped.
+        role: DesiredRole::Gone {
+            deleted: workload.is_none() && state.deleted_epoch(name).is_some(),
+        },
         mode: workload.map_or(Mode::Parallel { copies: 1 }, |workload| workload.spec.mode.clone()),
         generation: 0,
         stop_budget: workload.map_or(0, |workload| workload.spec.stop_budget),
@@ -230,6 +251,8 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         database: None,
         data: None,
         release: None,
+        stored: stored(state, cluster, name),
+        excluded: None,
         amounts: Amounts::default(),
     })
 }

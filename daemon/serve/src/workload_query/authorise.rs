@@ -9,9 +9,8 @@
 //!
 //! A sign-in counts as a Softwarebetreiber of the workloads that it names, and never deletes data.
 //!
-//! Users who may delete a workload, by the same rules as in apply, may also delete what a copy
-//! left, but only where no copy is wanted. Users who may apply a workload may also try it on a
-//! cluster.
+//! Users who may delete a workload, by the same rules as in apply, may also delete its kept data.
+//! Users who may apply a workload may also try it on a cluster.
 
 use std::collections::BTreeSet;
 
@@ -75,7 +74,10 @@ pub fn authorise(
         );
     }
 
-    let events = matches!(question, Question::Events(_) | Question::Data(_) | Question::Rollout(_));
+    let events = matches!(
+        question,
+        Question::Events(_) | Question::Data(_) | Question::Stored(_) | Question::Rollout(_)
+    );
     if may(&asker, sites_of, organisation, (&site.organisation, own), events) {
         return state.check_lent_workload(key, workload);
     }
@@ -105,7 +107,7 @@ pub fn author(key: &RegisteredKey) -> Phrase {
 
 /// Checks whether the data that a copy left on a cluster may be deleted. The request must be for
 /// this cluster and the current epoch, and no copy may be wanted there, except a standby whose
-/// database does not follow the primary.
+/// database does not follow the primary. Of named objects, the agent checks that they are not in use.
 fn clearable(
     clearing: &Clearing,
     cluster: &ClusterName,
@@ -121,7 +123,8 @@ fn clearable(
     let Some(placement) = placement else { return Ok(()) };
     let is_detached = replication.and_then(Replication::detached) == Some(cluster);
     let has_copy = placement.copies.iter().any(|copy| copy.cluster == *cluster);
-    if (has_copy && !is_detached) || placement.target.as_ref() == Some(cluster) {
+    let is_wanted = (has_copy && !is_detached) || placement.target.as_ref() == Some(cluster);
+    if is_wanted && clearing.objects.is_empty() {
         return conflict(phrase::copy_is_wanted(workload, cluster));
     }
     if placement.epoch != clearing.epoch {

@@ -44,6 +44,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (622, "name-updates-fail"),
     (623, "rules-broken"),
     (624, "rules-not-recorded"),
+    (625, "moves-with-live-copy"),
 ];
 
 /// Returns the number of an alarm or a warning.

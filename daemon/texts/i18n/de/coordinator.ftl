@@ -39,8 +39,8 @@ appoint-question = Diese Koordinatoren im Namen des Standorts berufen?
 appoint-set = Version { $version }: { $m } von { $n }
 appoint-set-size = { $m } von { $n }
 appoint-signed = { $count ->
-    [one] { $file } hat jetzt eine Unterschrift, die von { $site }.
-   *[other] { $file } hat jetzt { $count } Unterschriften, darunter die von { $site }.
+    [one] Unterschrieben, aber nicht eingereicht: { $file } hat jetzt eine Unterschrift, die von { $site }.
+   *[other] Unterschrieben, aber nicht eingereicht: { $file } hat jetzt { $count } Unterschriften, darunter die von { $site }.
 }
 appoint-unsigned = noch kein Standort hat die Berufung unterschrieben. Ein Standort unterschreibt sie mit: verbund approve DATEI
 appoint-unsound = { $m } von { $n } ist nicht möglich: jeden Schlüssel einmal nennen, und als Schwelle mehr als die Hälfte

@@ -14,7 +14,7 @@ column-signature = Unterschrieben von
 column-took = Dauer
 about-resume-site = die Aussetzung des Standorts { $site } beenden
 suspend-reason = Aussetzung
-suspend-moves = Diese Fachverfahren ziehen von dort um, geplant und ohne Verlust:
+suspend-moves = Diese Fachverfahren ziehen geplant von dort um. Volumes, die Verbund nicht kopiert, bleiben zurück:
 suspend-moves-nothing = Dort läuft kein Fachverfahren, das umziehen würde.
 suspend-stays = bleibt, weil kein anderer Cluster passt
 suspend-unknown = Es lässt sich nicht prüfen, welche Fachverfahren umziehen würden: { $reason }
@@ -45,9 +45,17 @@ directive-drawing = die Anordnung vorbereiten
 directive-question = Diese Anordnung unterschreiben: { $what }?
 directive-waits-already = ein anderer Koordinator hat denselben Ausschluss vorgeschlagen. Um jenen zu unterschreiben, mit Nein antworten und ausführen: { $command }
 directive-written = Die Anordnung ist in { $file }.
+directive-only-written = Noch nicht in Kraft. Die Anordnung ist in { $file }.
+directive-signs-only = Nichts ist in Kraft, bevor die Datei eingereicht ist. Dieser Befehl unterschreibt sie nur.
+directive-yours-is-enough = Ihre Unterschrift genügt: Der Ausschluss wirkt sofort, und er ist endgültig. Soll nur die Datei entstehen, antworten Sie mit Nein und geben --file-only an.
+directive-submit-again = Die Anordnung ist unterschrieben, aber kein verbleibender Standort hat sie bestätigt. Erneut einreichen mit: { $command }
+directive-in-force-already = Die Anordnung ist schon in Kraft, seit { $since }.
+directive-unknown-site = der Kontext kennt diesen Standort nicht oder erreicht ihn nicht
+directive-only-excluded = die Anordnung hat nur den Standort erreicht, den sie ausschließt; die anderen setzen sie womöglich nicht durch
+directive-only-excluded-remedy = Mit dem Kontext eines anderen Standorts einreichen: --context NAME
 directive-signed = { $count ->
-    [one] { $file } hat jetzt eine Unterschrift.
-   *[other] { $file } hat jetzt { $count } Unterschriften.
+    [one] Unterschrieben, aber nicht eingereicht: { $file } hat jetzt eine Unterschrift.
+   *[other] Unterschrieben, aber nicht eingereicht: { $file } hat jetzt { $count } Unterschriften.
 }
 directive-signed-before = Dieser Schlüssel hat die Anordnung schon unterschrieben. Nichts wurde geändert.
 directive-sign-stdin = auf der Standardeingabe lässt sich keine Anordnung unterschreiben: ihre Datei nennen
@@ -133,7 +141,7 @@ directive-own-site = Ihr Kontext { $context } verwendet den ausgeschlossenen Sta
 sealed-only-target = Ihre Unterschrift lässt sich nicht versiegeln: Nur { $site } antwortet, der auszuschließende Standort, und er könnte falsche Versiegelungsschlüssel nennen
 
 directive-next-withdraw = Ihre Unterschrift zurückziehen: { $command }
-directive-enough = { $have } von { $need } Unterschriften: genug. Die Anordnung an jedem Standort einreichen mit: { $command }
+directive-enough = { $have } von { $need } Unterschriften: genug. Die Anordnung in Kraft setzen mit: { $command }
 
 page-gone-remedy = Gehen Sie zurück und laden Sie die Seite neu.
 page-exclusion = Ausschluss

@@ -1,5 +1,6 @@
 # Files and Secrets that follow a workload to its standby.
 
+kind-stored-data = Datenbestände
 kind-data-copies = Kopien von Dateien und Secrets
 column-source = Quelle
 column-volumes = Volumes
@@ -15,6 +16,8 @@ did-discard-kept = hat die aufbewahrten Dateien von { $workload } auf { $cluster
 did-discard-copy = hat die Kopie der Dateien von { $workload } auf { $cluster } verworfen
 did-discard-files = hat alle Dateien von { $workload } auf { $cluster } verworfen
 did-files-reachable = hat die Adresse { $address } für das Volume { $claim } von { $workload } auf { $cluster } gemeldet
+did-report-stored = hat den Datenbestand von { $workload } auf { $cluster } gemeldet
+did-report-stored-none = hat gemeldet, dass { $workload } auf { $cluster } keine Daten mehr hat
 did-files-measured = hat den Zustand der Dateien von { $workload } auf { $cluster } gemeldet
 did-files-stopped = hat gemeldet, dass { $workload } auf { $cluster } für einen geplanten Umzug keine Dateien mehr schreibt
 did-copy-secret = hat das Secret { $secret } von { $workload } auf { $cluster } für den Standby versiegelt
@@ -36,8 +39,8 @@ claim-one-copy = Beide Kopien brauchen den Claim. Seine Annotation verbund.de/ro
 claim-unused = Keine Pod-Vorlage in den Manifesten verwendet ihn, darum ist der Eigentümer seiner Dateien unbekannt. Ihn einhängen oder aus der Liste nehmen
 claim-at-standby = { $object } würde ihn am Standby verwenden, während Dateien ankommen. Die Annotation verbund.de/role dieses Objekts entfernen
 claim-no-user = { $workload }: Der Pod, der den Claim { $claim } verwendet, setzt runAsUser nicht. Den Wert in seinem securityContext setzen; ohne ihn werden die Dateien nur auf OpenShift kopiert.
-claim-database = { $workload }: Der Claim { $claim } scheint eine laufende Datenbank zu enthalten. Ihre Kopie wäre beschädigt, weil Dateien zu verschiedenen Zeitpunkten kopiert werden. data.postgres oder die Replikation der Datenbank verwenden.
-claim-unlisted = { $workload }: Der Claim { $claim } entfällt in data.volumes. Damit endet sein Schutz: Seine Dateien werden nicht mehr kopiert, und die Kopie des Standbys veraltet.
+claim-database = { $workload }: Der Claim { $claim } scheint eine laufende Datenbank zu enthalten. Ihre Kopie kann beschädigt sein, weil Dateien zu verschiedenen Zeitpunkten kopiert werden. data.postgres oder die Replikation der Datenbank verwenden. Enthält er keine Datenbank, dem Claim oder seinem StatefulSet die Annotation verbund.de/data: files geben.
+claim-unlisted = { $workload }: Der Claim { $claim } entfällt in data.volumes, darum werden seine Dateien nicht mehr kopiert. Beide Cluster behalten, was sie haben. Nach einem Umzug oder Failover findet das Fachverfahren alte Dateien oder keine.
 listed-secret-declared = spec.data.secrets: Das Fachverfahren bringt das Secret { $secret } selbst mit, darum erreicht es den Standby ohnehin. Nur Secrets nennen, die ein Programm im Cluster anlegt
 listed-secret-unknown = { $workload }: Kein Manifest nennt das Secret { $secret } aus data.secrets. Die Schreibweise prüfen: Solange es kein Secret dieses Namens gibt, erfolgt kein automatischer Failover.
 unlisted-password = { $workload }: Die Datenbank des Standbys erhält ein eigenes Passwort. Schreibt die Anwendung das Passwort in eine Datei, { $secret } in data.secrets ergänzen.
@@ -88,6 +91,8 @@ files-slow-remedy = rpo auf mehr als drei Durchläufe erhöhen oder Dateien nach
 column-claim = Claim
 column-files = Dateien
 column-pass = Durchlauf
+column-in-use = In Gebrauch
+column-kept-since = Aufbewahrt seit
 column-kept = Aufbewahrt
 column-fate = Beim Rückweg
 column-bytes = Bytes

@@ -101,6 +101,7 @@ join-unavailable = der Verbund kann die Anfrage zurzeit nicht annehmen ({ $reaso
 words-enrolment-waits = { $dir } enthält eine Aufnahmeanfrage, die auf Zustimmung wartet. Denselben Befehl „verbund join …“ noch einmal ausführen, um die Antwort abzuholen
 join-invited-other = die Einladung gilt für { $invited }, aber in der Konfiguration steht { $configured }
 join-invited-other-remedy = Es wurde nichts gesendet. Um eine neue Einladung bitten: verbund invite { $configured } --org { $organisation }
+join-other-pki-url = die Schlüssel des Standorts gibt es schon, darum enthalten seine Zertifikate { $url } nicht. Um diese Adresse zu setzen, „verbund keys init“ mit --pki-url wiederholen
 join-other-keys = die Einladung gilt für { $wanted }, aber das Verzeichnis enthält die Schlüssel von { $found }
 join-stays = die Anfrage wurde schon mit { $sent } gesendet, nicht mit { $wanted }. Nach der Aufnahme lassen sich Land und Adressen ändern (verbund update site, verbund update node). Oder die Anfrage ablehnen lassen (verbund reject site { $site } --reason TEXT) und mit einer neuen Einladung erneut anfragen.
 join-used-remedy = Wurde diese Anfrage von hier gesendet, „verbund join“ mit demselben Datenverzeichnis wie damals ausführen. Wenn nicht, hat jemand anderes die Einladung verwendet. Die Anfrage ablehnen lassen (verbund reject site) und um eine neue Einladung bitten.

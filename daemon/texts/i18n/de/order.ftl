@@ -84,6 +84,7 @@ order-unreadable = Der Anbieter kann die Angaben nicht lesen; bitte senden Sie s
 order-no-transfer = Dieser Dienst hat keinen automatischen Export oder Import; bitte wenden Sie sich an den Service Desk
 order-other-registry = Das Repository muss in einer dieser Registries liegen: { $registries }
 order-transfer-failed = Die Übertragung zur oder von der Registry ist gescheitert; prüfen Sie Repository, Digest und Anmeldung, oder wenden Sie sich an den Service Desk
+order-would-start-empty = Der Dienst müsste für diese Änderung in einen anderen Cluster umziehen und würde dort ohne seine Daten starten
 order-waits-stopping = wartet, bis das Fachverfahren angehalten ist
 order-waits-clearing = wartet, bis diese Cluster bestätigen, dass sie keine Daten mehr haben: { $clusters }
 order-drilled = Die Daten wurden in { $seconds } s wiederhergestellt und geprüft; die Kopie ist gelöscht

@@ -21,6 +21,7 @@ appoint-administrator-means = { $user } entscheidet danach über Benutzer, Rolle
 confirm-appoint-administrator = Das vorschlagen?
 invite-no-org = die Organisation { $organisation } gibt es noch nicht
 invite-no-org-remedy = Mit --administrator-key DATEI wird sie angelegt. Der Administrator der Organisation erzeugt den Schlüssel mit „verbund keys new --out NAME.key“ und schickt NAME.key.pub.
+invite-org-stays = die Organisation { $organisation } gibt es schon, und sie behält ihre Rollen und ihren Anzeigenamen. Ändern mit: verbund update org { $organisation }
 invite-other-key = die Organisation { $organisation } gibt es schon, und der Schlüssel gehört keinem ihrer Benutzer
 invite-other-key-remedy = --administrator-key weglassen. Weitere Schlüssel fügt der Administrator der Organisation hinzu: verbund create key BENUTZER --org { $organisation } --key DATEI
 

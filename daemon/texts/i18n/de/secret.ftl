@@ -119,6 +119,16 @@ among-plain = { $workload }: Jedes Mitglied des Verbunds kann die Secrets { $sec
 among-large = { $workload }: die Secrets in seinen Manifesten haben { $found } KiB; erlaubt sind zusammen { $most } KiB. Was nicht geheim ist, gehört in ConfigMaps
 among-nowhere = { $workload } passt noch an keinen Standort, darum sind seine Secrets für keinen Standort versiegelt. Noch einmal anwenden, sobald es an einen passt.
 among-generated = { $workload }: Nur bei { $sites } lassen sich die Werte öffnen, die sein Chart erzeugt hat. Für einen weiteren Standort versiegelt sie dort: verbund secret reseal { $secret } --workload { $workload } --data-dir VERZEICHNIS --to STANDORT. Neue Werte erzeugt --renew-secrets.
+generated-kept = { $workload }: Diese erzeugten Werte bleiben, wie sie sind: { $keys }. Einen davon ersetzt --renew-secrets=SECRET.KEY.
+generated-fixed = Bitte { $workload } prüfen: { $key } enthält neben erzeugtem auch festen Text und wird als Ganzes behalten. Änderungen am festen Text werden NICHT angewendet. Den erzeugten Wert in den Werten des Charts setzen oder beides mit --renew-secrets={ $key } ersetzen.
+generated-lines = { $workload }: { $key } enthält feste Zeilen neben einem Wert, den das Chart erzeugt. Der Eintrag würde als Ganzes behalten, spätere Änderungen dieser Zeilen gingen also verloren
+generated-shared = { $workload }: Der neue Wert von { $key } würde nicht zum behaltenen Wert von { $kept } passen, weil das Chart sie gemeinsam erzeugt. --renew-secrets=SECRET.KEY für jeden davon ersetzt sie gemeinsam
+generated-outside = { $workload }: { $object } enthält in { $field } den erzeugten Wert von { $key }. Dort könnte ihn jedes Mitglied lesen, und nach der nächsten Änderung wiche er vom behaltenen Wert ab
+generated-remedy = Den Wert in den Werten des Charts setzen, damit das Chart ihn nicht erzeugt. Verwendet das Fachverfahren ihn schon, steht er im Secret in seinem Cluster.
+generated-lost = { $workload } hat auf { $clusters } aufbewahrte Daten, aber das Log enthält die erzeugten Werte von { $keys } nicht mehr. Neue würden die Passwörter überschreiben, die diese Daten öffnen
+generated-lost-remedy = Um die Daten zu verwenden, die Werte aus dem Secret in diesem Cluster lesen und in den Werten des Charts setzen. Um leer zu beginnen, zuerst ausführen: { $command }. Mit --renew-secrets werden die Werte trotzdem überschrieben.
+generated-lost-unknown = Ob { $workload } auf { $clusters } aufbewahrte Daten hat, lässt sich nicht prüfen. Falls ja, öffnen die neuen Werte von { $keys } sie nicht.
+generated-unknown = --renew-secrets: Kein Chart in den Dateien erzeugt { $key }. Erzeugte Werte: { $known }
 secret-typed = die eingegebenen Werte
 
 done-changed = { $about }: erledigt (Version { $version }).

@@ -7,6 +7,7 @@ about-suspend = { $members } aussetzen
 about-coordinator-name = Ihren Namen als Koordinator auf { $name } setzen
 about-open-incident = die Störung { $name } melden
 confirm-suspend = { $members } aussetzen? Benutzer einer ausgesetzten Organisation können nichts mehr ändern. Ein ausgesetzter Standort bekommt keine neuen Fachverfahren, und was dort läuft, zieht geplant um.
+resume-owner-suspended = { $site } bleibt außer Gebrauch, weil seine Organisation ausgesetzt ist. Diese Aussetzung beenden mit: verbund resume org { $organisation }
 suspend-why = um mehrere Mitglieder oder bis zu einem Termin auszusetzen, ist ein Grund nötig: --reason TEXT
 coordinator-named = { $name } (Schlüssel { $key })
 coordinator-named-before = { $name } (früherer Koordinator, Schlüssel { $key })

@@ -39,8 +39,8 @@ appoint-question = Appoint these coordinators on behalf of the site?
 appoint-set = version { $version }: { $m } of { $n }
 appoint-set-size = { $m } of { $n }
 appoint-signed = { $count ->
-    [one] { $file } now has one signature, from { $site }.
-   *[other] { $file } now has { $count } signatures, including the one from { $site }.
+    [one] Signed, but not submitted: { $file } now has one signature, from { $site }.
+   *[other] Signed, but not submitted: { $file } now has { $count } signatures, including the one from { $site }.
 }
 appoint-unsigned = no site has signed the appointment yet. A site signs it with: verbund approve FILE
 appoint-unsound = { $m } of { $n } is not possible: name each key once, and a threshold of more than half of them

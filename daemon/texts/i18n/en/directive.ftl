@@ -14,7 +14,7 @@ column-signature = Signed by
 column-took = Duration
 about-resume-site = resuming the site { $site }
 suspend-reason = suspension
-suspend-moves = These workloads move away, as planned moves without loss:
+suspend-moves = These workloads move away, as planned moves. Volumes that Verbund does not copy stay behind:
 suspend-moves-nothing = No workload runs there that would move away.
 suspend-stays = stays, because no other cluster fits
 suspend-unknown = Cannot check which workloads would move away: { $reason }
@@ -45,9 +45,17 @@ directive-drawing = preparing the directive
 directive-question = Sign this directive: { $what }?
 directive-waits-already = another coordinator has proposed the same exclusion. To sign that one, answer no and run: { $command }
 directive-written = The directive is in { $file }.
+directive-only-written = Not in force yet. The directive is in { $file }.
+directive-signs-only = Nothing is in force until the file is submitted. This command only signs it.
+directive-yours-is-enough = Your signature is enough: the exclusion takes effect at once, and is permanent. To only write the file, answer no and add --file-only.
+directive-submit-again = The directive is signed, but no remaining site has confirmed it. To submit it again, run: { $command }
+directive-in-force-already = The directive is already in force, since { $since }.
+directive-unknown-site = the context does not know this site, or cannot reach it
+directive-only-excluded = the directive reached only the site that it excludes, so the other sites may not enforce it
+directive-only-excluded-remedy = Submit it with a context of another site: --context NAME
 directive-signed = { $count ->
-    [one] { $file } now has one signature.
-   *[other] { $file } now has { $count } signatures.
+    [one] Signed, but not submitted: { $file } now has one signature.
+   *[other] Signed, but not submitted: { $file } now has { $count } signatures.
 }
 directive-signed-before = This key has already signed the directive. Nothing was changed.
 directive-sign-stdin = a directive cannot be signed on standard input: name its file
@@ -133,7 +141,7 @@ directive-own-site = Your context { $context } uses the excluded site { $site }.
 sealed-only-target = cannot seal your signature: only { $site } answers, the site to be excluded, and it could name false sealing keys
 
 directive-next-withdraw = To withdraw your signature: { $command }
-directive-enough = { $have } of { $need } signatures: enough. Submit the directive at every site with: { $command }
+directive-enough = { $have } of { $need } signatures: enough. To put the directive in force, run: { $command }
 
 page-gone-remedy = Go back, and reload the page.
 page-exclusion = Exclusion

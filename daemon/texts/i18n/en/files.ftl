@@ -1,5 +1,6 @@
 # Files and Secrets that follow a workload to its standby.
 
+kind-stored-data = Stored data
 kind-data-copies = Copies of files and Secrets
 column-source = Source
 column-volumes = Volumes
@@ -15,6 +16,8 @@ did-discard-kept = discarded the kept files of { $workload } on { $cluster }
 did-discard-copy = discarded the copy of the files of { $workload } on { $cluster }
 did-discard-files = discarded all files of { $workload } on { $cluster }
 did-files-reachable = reported the address { $address } for the volume { $claim } of { $workload } on { $cluster }
+did-report-stored = reported the stored data of { $workload } on { $cluster }
+did-report-stored-none = reported that { $workload } has no data left on { $cluster }
 did-files-measured = reported the state of the files of { $workload } on { $cluster }
 did-files-stopped = reported that { $workload } on { $cluster } has stopped writing files for a planned move
 did-copy-secret = sealed the Secret { $secret } of { $workload } on { $cluster } for the standby
@@ -36,8 +39,8 @@ claim-one-copy = both copies need the claim. Remove its annotation verbund.de/ro
 claim-unused = no pod template in the manifests uses it, so the owner of its files is unknown. Mount it, or remove it from the list
 claim-at-standby = { $object } would use it at the standby while files arrive. Remove the annotation verbund.de/role from that object
 claim-no-user = { $workload }: the pod that uses the claim { $claim } does not set runAsUser. Set it in its securityContext; without it, the files are copied only on OpenShift.
-claim-database = { $workload }: the claim { $claim } seems to hold a running database. Its copy would be damaged, because files are copied at different moments. Use data.postgres, or the database's own replication.
-claim-unlisted = { $workload }: the claim { $claim } leaves data.volumes. That ends its protection: its files are no longer copied, and the standby's copy gets older.
+claim-database = { $workload }: the claim { $claim } seems to hold a running database. Its copy can be damaged, because files are copied at different moments. Use data.postgres, or the database's own replication. If it holds no database, annotate the claim or its StatefulSet with verbund.de/data: files.
+claim-unlisted = { $workload }: the claim { $claim } leaves data.volumes, so its files are no longer copied. Both clusters keep what they have. After a move or a failover, the workload finds old files or none.
 listed-secret-declared = spec.data.secrets: the workload brings the Secret { $secret } itself, so it reaches the standby anyway. List only Secrets that a program creates in the cluster
 listed-secret-unknown = { $workload }: no manifest names the Secret { $secret } of data.secrets. Check its spelling: there is no automatic failover until a Secret of this name exists.
 unlisted-password = { $workload }: the standby's database gets a password of its own. If the application writes the password into a file, add { $secret } to data.secrets.
@@ -88,6 +91,8 @@ files-slow-remedy = Raise rpo to more than three passes, or move files to S3. "{
 column-claim = Claim
 column-files = Files
 column-pass = Pass
+column-in-use = In use
+column-kept-since = Kept since
 column-kept = Kept
 column-fate = On the way back
 column-bytes = Bytes

@@ -101,6 +101,7 @@ join-unavailable = the federation cannot accept the request at the moment ({ $re
 words-enrolment-waits = { $dir } contains a request for admission that waits for approval. Run the same "verbund join …" again to fetch the answer
 join-invited-other = the invitation is for { $invited }, but your configuration says { $configured }
 join-invited-other-remedy = Nothing was sent. Ask for a new invitation: verbund invite { $configured } --org { $organisation }
+join-other-pki-url = the site's keys exist already, so its certificates do not contain { $url }. To set that address, repeat "verbund keys init" with --pki-url
 join-other-keys = the invitation is for { $wanted }, but the directory contains the keys of { $found }
 join-stays = the request was already sent with { $sent }, not with { $wanted }. After the admission, you can change the Land and the addresses (verbund update site, verbund update node). Or have the request rejected (verbund reject site { $site } --reason TEXT), and ask again with a new invitation.
 join-used-remedy = If that request was sent from here, run "verbund join" with the same data directory as then. If not, somebody else has used the invitation. Have the request rejected (verbund reject site), and ask for a new invitation.

@@ -84,6 +84,7 @@ order-unreadable = the provider cannot read the request; send it again
 order-no-transfer = this service has no automatic export or import; ask the service desk
 order-other-registry = the repository must be in one of these registries: { $registries }
 order-transfer-failed = the transfer to or from the registry failed; check repository, digest and login, or ask the service desk
+order-would-start-empty = the service would have to move to another cluster for this change, and would start there without its data
 order-waits-stopping = waiting until the workload has stopped
 order-waits-clearing = waiting until these clusters confirm that they have no data: { $clusters }
 order-drilled = the data was restored and checked in { $seconds } s; the copy is deleted

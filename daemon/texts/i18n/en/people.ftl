@@ -21,6 +21,7 @@ appoint-administrator-means = { $user } can then decide about the users, roles a
 confirm-appoint-administrator = Propose this?
 invite-no-org = there is no organisation { $organisation } yet
 invite-no-org-remedy = Add --administrator-key FILE to create it. The organisation's administrator creates the key with "verbund keys new --out NAME.key" and sends you NAME.key.pub.
+invite-org-stays = the organisation { $organisation } exists, and keeps its roles and display name. To change them, run: verbund update org { $organisation }
 invite-other-key = the organisation { $organisation } already exists, and the key does not belong to one of its users
 invite-other-key-remedy = Leave out --administrator-key. The organisation's administrator adds more keys: verbund create key USER --org { $organisation } --key FILE
 

@@ -119,6 +119,16 @@ among-plain = { $workload }: every member of the federation can read the Secrets
 among-large = { $workload }: the Secrets in its manifests have { $found } KiB; the limit for all together is { $most } KiB. Put what is not secret into ConfigMaps
 among-nowhere = { $workload } fits no site yet, so its Secrets are not sealed for any site. Apply it again once it fits one.
 among-generated = { $workload }: only { $sites } can open the values that its chart generated. To seal them for another site, run this at one of them: verbund secret reseal { $secret } --workload { $workload } --data-dir DIR --to SITE. To generate new values, use --renew-secrets.
+generated-kept = { $workload }: these generated values stay as they are: { $keys }. To replace one, use --renew-secrets=SECRET.KEY.
+generated-fixed = Check { $workload }: { $key } has fixed text beside its generated text, and is kept as a whole. Changes of the fixed text are NOT applied. Set the generated value in the chart's values, or replace both with --renew-secrets={ $key }.
+generated-lines = { $workload }: { $key } has fixed lines beside a value that the chart generates. It would be kept as a whole, so later changes of these lines would be lost
+generated-shared = { $workload }: the new value of { $key } would not match the kept value of { $kept }, because the chart generates them together. --renew-secrets=SECRET.KEY for each of them replaces them together
+generated-outside = { $workload }: { $object } has the generated value of { $key } in { $field }. Every member could read it there, and it would differ from the kept value after the next change
+generated-remedy = Set the value in the chart's values, so that the chart does not generate it. If the workload already uses it, take it from the Secret in its cluster.
+generated-lost = { $workload } has kept data on { $clusters }, but the log no longer has the generated values of { $keys }. New ones would overwrite the passwords that open this data
+generated-lost-remedy = To use the data, read the values from the Secret in that cluster, and set them in the chart's values. To start empty, first run: { $command }. To overwrite the values anyway, add --renew-secrets.
+generated-lost-unknown = Cannot check whether { $workload } has kept data on { $clusters }. If it has, the new values of { $keys } will not open it.
+generated-unknown = --renew-secrets: no chart in the files generates { $key }. Generated values: { $known }
 secret-typed = the values that you entered
 
 done-changed = { $about }: done (version { $version }).

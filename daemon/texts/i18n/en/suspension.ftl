@@ -7,6 +7,7 @@ about-suspend = suspending { $members }
 about-coordinator-name = setting your name as a coordinator to { $name }
 about-open-incident = reporting the incident { $name }
 confirm-suspend = Suspend { $members }? Users of a suspended organisation can no longer change anything. A suspended site gets no new workloads, and those that run there move away as planned.
+resume-owner-suspended = { $site } stays out of use, because its organisation is suspended. To resume that, run: verbund resume org { $organisation }
 suspend-why = a reason is required to suspend several members, or to suspend until a date: --reason TEXT
 coordinator-named = { $name } (key { $key })
 coordinator-named-before = { $name } (a former coordinator, key { $key })

@@ -20,6 +20,6 @@ upgrade-format-3 = Coordinators can collect signatures for directives in the fed
 upgrade-format-4 = Coordinators can accept and reject evidence, end exceptions, and set tasks.
 upgrade-format-5 = Coordinators can suspend several members at once and for a set time, give themselves names, and delete catalogue entries. Users can report incidents.
 upgrade-format-6 = Coordinators can appoint an administrator for an organisation, and seal exclusions for each other. Workloads can have a database and DNS names that follow a failover. Customers can order services from the catalogue. From then on, one approval switches on all formats of a release.
-upgrade-format-8 = In production, a job changes only manifests, secrets, amounts and hold. A workload keeps its customer until the consent is withdrawn. Closing an incident about a vulnerability needs a personal key.
+upgrade-format-8 = Agents report their claims: status lists kept data, a workload with claims that are not copied waits for its owner, and a deleted one returns to its data. In production, a job changes only manifests, secrets, amounts and hold. A workload keeps its customer until the consent is withdrawn. Closing an incident about a vulnerability needs a personal key.
 refusal-not-later-format = format { $format } is already switched on (in force: { $current })
 refusal-unknown-format = this node does not know format { $format }, only formats up to { $known }; update it first

@@ -17,7 +17,7 @@ use clap_complete::ArgValueCandidates;
 pub use dash::misplaced as misplaced_dash;
 pub use localise::{command, setting_id, typed_command, value_name};
 pub use old_names::{rewritten, with_old_names};
-pub use options::{ConfigFile, Confirm, SiteDirectory, losses};
+pub use options::{ConfigFile, Confirm, SiteDirectory, losses, warn_ignored};
 pub use own_or::OwnOr;
 pub use usage::explain;
 use verbund_keys::PassphraseSource;

@@ -7,6 +7,9 @@ use clap::{Arg, ArgAction, Args, Command};
 use verbund_client::failure::Failure;
 use verbund_operations::action::Loss;
 use verbund_site::local_site::LocalSite;
+use verbund_texts::t;
+
+use crate::output::warn;
 
 /// Confirmation of a change.
 #[derive(Args, Clone, Default)]
@@ -43,6 +46,14 @@ impl SiteDirectory {
     /// Returns the site in the directory. Fails if the given configuration is wrong.
     pub fn local(&self) -> Result<LocalSite, Failure> {
         LocalSite::of(self.data_dir.clone(), self.config.file.as_deref())
+    }
+}
+
+/// Warns of options that `command` does not use. Each comes with whether it was given. They are not
+/// refused, because scripts of earlier releases may contain them.
+pub fn warn_ignored(command: &str, options: &[(&str, bool)]) {
+    for (option, _) in options.iter().filter(|(_, is_given)| *is_given) {
+        warn(&t!("option-ignored", option = *option, command = format!("verbund {command}")));
     }
 }
 

@@ -24,7 +24,7 @@ use super::exception::{ApproveException, RejectException};
 use super::proposal::ProposalCommand;
 use super::site::{ApproveSite, RejectSite};
 use crate::app::App;
-use crate::cli::{Confirm, SiteDirectory};
+use crate::cli::{Confirm, SiteDirectory, warn_ignored};
 use crate::services::order::{ApproveOrder, Declining};
 
 /// Maximum size of a file that coordinators or sites sign, in bytes.
@@ -145,6 +145,10 @@ async fn list(app: &App) -> Result<Exit, Failure> {
 pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Result<Exit, Failure> {
     let client = app.client()?;
     let subject = find(&client, without_kind(&what), "reject").await?;
+    if matches!(subject, Subject::Proposal(_) | Subject::Appointment(_)) {
+        warn_ignored(&format!("reject {what}"), &[("--reason", reason.is_some())]);
+    }
+
     let command = format!("verbund reject {} --reason TEXT", words(&subject));
     let reason = || {
         reason
@@ -200,6 +204,8 @@ pub async fn submit(app: &App, Submit { file, sites, wait }: Submit) -> Result<E
     // Standard input can be read once only.
     let text = read_argument(&file, MAX_FILE)?;
     if AppointmentFile::from_bytes(text.as_bytes()).is_ok() {
+        let options = [("--site", !sites.is_empty()), ("--wait", wait.is_some())];
+        warn_ignored(&format!("submit {}", file.display()), &options);
         return super::coordinator::appoint::submit(app, &file, &text).await;
     }
     super::directive::submit(app, text.as_bytes(), &sites, wait).await

@@ -14,7 +14,7 @@ use verbund_model::SiteName;
 use verbund_operations::members::recovery::{self, AbsentSite, Assessment};
 
 use crate::app::App;
-use crate::cli::Confirm;
+use crate::cli::{Confirm, warn_ignored};
 
 /// `recover`: hidden commands of earlier releases.
 #[derive(Subcommand)]
@@ -56,9 +56,17 @@ pub async fn run(app: &App, command: RecoverCommand) -> Result<Exit, Failure> {
 }
 
 pub async fn recover(app: &App, wanted: FederationRecover) -> Result<Exit, Failure> {
+    let options = [
+        ("--absent", !wanted.absent.is_empty()),
+        ("--survivor", wanted.survivor.is_some()),
+        ("--out", wanted.out.is_some()),
+    ];
+
     if wanted.dry_run {
+        warn_ignored("federation recover --dry-run", &options);
         plan::run(app).await
     } else if wanted.report {
+        warn_ignored("federation recover --report", &options);
         report::run(app, wanted.data_dir.as_deref()).await
     } else {
         draw::run(app, wanted).await

@@ -192,7 +192,19 @@ pub struct ResumeSite {
 }
 
 pub async fn resume_site(app: &App, args: ResumeSite) -> Result<Exit, Failure> {
-    app.change(&*app.client()?, suspension::resume(Member::Site(args.site))).await
+    let client = app.client()?;
+    let exit = app.change(&client, suspension::resume(Member::Site(args.site.clone()))).await?;
+
+    // The change is made, so a failed read must not fail the command.
+    if let Ok(Some(owner)) = suspension::suspended_owner(&client, &args.site).await {
+        let (site, organisation) = (args.site.as_str(), owner.as_str());
+        crate::output::warn(&t!(
+            "resume-owner-suspended",
+            site = site,
+            organisation = organisation
+        ));
+    }
+    Ok(exit)
 }
 
 /// `suspend site`

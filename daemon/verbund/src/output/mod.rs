@@ -127,6 +127,11 @@ fn name(resource: &Resource) -> String {
     format!("{}/{}", resource.kind.plural(), resource.metadata.name)
 }
 
+/// Prints a warning to standard error.
+pub fn warn(warning: &str) {
+    verbund_client::say(&format!("{}: {warning}", verbund_texts::t!("warning-prefix")));
+}
+
 /// Writes text to standard output.
 pub fn print(text: &str) -> Result<(), Failure> {
     print_bytes(text.as_bytes())

@@ -55,10 +55,19 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
         full_name(delete.kind, &delete.name, &owner)
     };
 
-    let preview = deletion::preview(&client, delete.kind, &name).await?;
+    if let Some(organisation) = &owner.organisation {
+        deletion::check_owner(&client, delete.kind, &name, organisation).await?;
+    }
+
+    let preview = deletion::preview(&client, delete.kind, &name, &delete.accept).await?;
     preview.risks.iter().for_each(|risk| say(&risk.text()));
     app.confirm(&t!("confirm-delete", what = preview.what.as_str()), delete.confirm.yes)?;
 
     let accepted = deletion::submit(&client, &preview, delete.resource_version, &delete.accept);
-    app.tell(&preview.about(), &accepted.await?, None)
+    let exit = app.tell(&preview.about(), &accepted.await?, None)?;
+
+    for cluster in deletion::erase(&client, &preview).await? {
+        say(&t!("clear-done", workload = name.as_str(), cluster = cluster.as_str()));
+    }
+    Ok(exit)
 }

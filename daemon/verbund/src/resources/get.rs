@@ -22,6 +22,7 @@ use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::candidates;
+use crate::cli::warn_ignored;
 use crate::members::directive::{self, DirectiveCommand};
 use crate::members::evidence::{self, EvidenceCommand};
 use crate::members::finding::{self, FindingCommand};
@@ -79,8 +80,23 @@ pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
         && !get.watch
         && let Some(exit) = fuller_list(app, get.kind, &get.filter).await?
     {
+        let view = match (get.filter.open, get.filter.to_rotate) {
+            (true, _) => "--open",
+            (_, true) => "--to-rotate",
+            _ => "-o wide",
+        };
+        let is_filtered = matches!(get.kind, Kind::Incident | Kind::Secret);
+        warn_ignored(
+            &format!("get {} {view}", get.kind.plural()),
+            &[
+                ("--sort-by", get.sort_by.is_some()),
+                ("--org", get.filter.organisation.is_some()),
+                ("--workload", get.filter.workload.is_some() && !is_filtered),
+            ],
+        );
         return Ok(exit);
     }
+    warn_of_list_options(&get);
 
     let client = app.client()?;
     let name = get.name.map(|name| full_name(get.kind, &name, &get.filter));
@@ -101,6 +117,24 @@ pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
             print_sorted(app, &client, get.kind, read, get.sort_by.as_deref()).await
         }
     }
+}
+
+/// Warns of options for lists, if the user asks for one resource or watches.
+fn warn_of_list_options(Get { kind, name, sort_by, watch, filter }: &Get) {
+    let Some(how) = name.as_deref().or(watch.then_some("--watch")) else { return };
+
+    // With a name, the owner may be a part of it.
+    warn_ignored(
+        &format!("get {} {how}", kind.plural()),
+        &[
+            ("--org", filter.organisation.is_some() && name.is_none()),
+            ("--workload", filter.workload.is_some() && name.is_none()),
+            ("--month", filter.month.is_some()),
+            ("--open", filter.open),
+            ("--to-rotate", filter.to_rotate),
+            ("--sort-by", sort_by.is_some()),
+        ],
+    );
 }
 
 /// Adds the directives that are in force without the log to a table. Output for programs contains

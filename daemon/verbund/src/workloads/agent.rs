@@ -16,7 +16,7 @@ use verbund_agent::{
 };
 use verbund_agent_core::{Driver, PullPolicy};
 use verbund_agent_kube::{Election, KubeDriver, Registries, SiteRegistry};
-use verbund_agent_simulated::{Shape, Simulated};
+use verbund_agent_simulated::{ClaimChange, Shape, Simulated};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_config::{Log, LogFormat, LogLevel};
@@ -146,7 +146,7 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
         // It starts with the time of this machine.
         simulated.advance(SystemClock.wall());
         tokio::spawn(simulated.clone().follow_clock());
-        tokio::spawn(log_serving_workloads(simulated.clone()));
+        tokio::spawn(log_changes(simulated.clone()));
         tracing::info!(cluster = %enrolment.cluster,
             "using a simulated cluster; no workload runs outside this process");
         return run_agent(options, &folder, enrolment, signer, Arc::new(simulated), None).await;
@@ -218,9 +218,9 @@ const MAX_RETRY_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
 /// How often to look at a simulated cluster.
 const LOOK_INTERVAL: std::time::Duration = std::time::Duration::from_millis(20);
 
-/// Logs which workloads start and stop serving in the simulated cluster. There is no other way to
-/// see that.
-async fn log_serving_workloads(simulated: Simulated) {
+/// Logs which workloads start and stop serving in the simulated cluster, and which claims come and
+/// go. There is no other way to see that.
+async fn log_changes(simulated: Simulated) {
     let mut before = std::collections::BTreeMap::new();
     loop {
         let now = simulated.serving();
@@ -235,6 +235,10 @@ async fn log_serving_workloads(simulated: Simulated) {
             tracing::info!(%workload, epoch, "workload serves in the simulated cluster");
         }
         before = now;
+
+        for ClaimChange { workload, claim, kind } in simulated.take_claim_changes() {
+            tracing::info!(%workload, %claim, change = ?kind, "claim changed in the simulated cluster");
+        }
         tokio::time::sleep(LOOK_INTERVAL).await;
     }
 }

@@ -13,15 +13,15 @@ use verbund_client::{Client, read_all, say};
 use verbund_model::resource::{Cluster, CopyRole, Placement, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, OrgName, WorkloadName};
-use verbund_operations::action::{self, Loss, Risk as _, SubmitError};
+use verbund_operations::action::Loss;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::documents::duration::Span;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::apply::{
-    self, Applied, FileDocument, How, RequestedChanges, in_files,
+    self, Applied, FileDocument, How, Renew, RequestedChanges, in_files,
 };
 use verbund_operations::workloads::placing;
-use verbund_operations::workloads::prune::{self, Surplus};
+use verbund_operations::workloads::prune;
 use verbund_operations::workloads::rollout::{self, Pace, Step};
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_texts::t;
@@ -63,14 +63,35 @@ impl fmt::Display for Files {
 pub struct SecretsAmong {
     #[arg(long)]
     pub plain_secrets: bool,
-    #[arg(long)]
-    pub renew_secrets: bool,
+    #[arg(long, value_name = "SECRET.KEY", num_args = 0..=1, require_equals = true)]
+    pub renew_secrets: Option<Vec<String>>,
 }
 
 impl SecretsAmong {
-    #[must_use]
-    pub const fn how(&self) -> apply::SecretsAmong {
-        apply::SecretsAmong { plain_secrets: self.plain_secrets, renew_secrets: self.renew_secrets }
+    /// Fails if a key is named that no chart of the documents generates.
+    pub fn how(&self, requested: &RequestedChanges) -> Result<apply::SecretsAmong, Failure> {
+        let renew = match self.renew_secrets.as_deref() {
+            None => Renew::Nothing,
+            Some([]) => Renew::All,
+            Some(keys) => Renew::Keys(keys.iter().cloned().collect()),
+        };
+
+        renew.check(requested.workloads())?;
+        Ok(apply::SecretsAmong { plain_secrets: self.plain_secrets, renew })
+    }
+}
+
+/// Writes the options as users type them, each after a space.
+impl fmt::Display for SecretsAmong {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.plain_secrets {
+            f.write_str(" --plain-secrets")?;
+        }
+        match self.renew_secrets.as_deref() {
+            None => Ok(()),
+            Some([]) => f.write_str(" --renew-secrets"),
+            Some(keys) => keys.iter().try_for_each(|key| write!(f, " --renew-secrets={key}")),
+        }
     }
 }
 
@@ -130,13 +151,13 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     }
 
     let client = app.client()?;
-    let surplus = prune::preview(&client, &apply.prune.patterns, &requested).await?;
-    action::check(&surplus, &apply.accept).map_err(keeps_volumes)?;
+    let surplus =
+        prune::preview(&client, &apply.prune.patterns, &requested, &apply.files.files).await?;
 
     let (emergency, pace) = (apply.urgency.emergency(), apply.pace());
     let how = How {
         plan: apply.plan,
-        secrets: apply.secrets.how(),
+        secrets: apply.secrets.how(&requested)?,
         emergency: emergency.as_deref(),
         pace,
     };
@@ -160,7 +181,8 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
         follow(&client, &applied, pace, &mut report).await;
     }
     if report.exit == Exit::Ok && !surplus.is_empty() {
-        let results = prune::submit(&client, &surplus, &accepted).await.map_err(keeps_volumes)?;
+        surplus.iter().filter(|one| one.has_volumes).for_each(|one| say(&one.text()));
+        let results = prune::submit(&client, &surplus, &accepted).await?;
         report.add(surplus.iter().zip(results).map(|(one, result)| {
             let word = if result.is_ok() {
                 ("deleted", t!("prune-deleted"))
@@ -183,10 +205,6 @@ pub async fn read(
     let clusters = clusters(app, &documents).await?;
     let origin = Origin { directory: Path::new("."), organisation, clusters: &clusters };
     RequestedChanges::read(documents, origin, &mut say)
-}
-
-fn keeps_volumes(error: SubmitError<Surplus>) -> Failure {
-    error.explain(|surplus| Failure::usage(surplus.text()).remedy(t!("prune-volumes-remedy")))
 }
 
 /// Waits for each workload in turn. After a failure, no further cluster gets a new version.

@@ -1,28 +1,51 @@
 //! `verbund delete data`, and what each cluster still stores of a workload.
 
-use serde_json::json;
+use std::sync::Arc;
+
+use serde_json::{Value, json};
 use verbund_agent_core::{DataObject, WorkloadData};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::say;
-use verbund_model::resource::Discarded;
+use verbund_client::{Client, say};
+use verbund_model::resource::{Discarded, StoredData, Usage};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::workloads::data::clearing::{self, Outcome};
+use verbund_operations::workloads::data::erasing;
 use verbund_operations::workloads::data::{CopyData, left};
+use verbund_operations::workloads::kept::{KeptData, delete_command};
 use verbund_operations::workloads::placing;
-use verbund_texts::{listed, t};
-use verbund_view::Table;
+use verbund_texts::{age, listed, t};
+use verbund_view::{Table, kept};
 
 use crate::app::App;
 
-/// Returns a table of the workload's data on each cluster.
-pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) -> String {
-    let found = match found {
-        Ok(found) => found,
-        Err(reason) => return format!("\n{}\n", t!("data-unknown", reason = reason.as_str())),
+/// Returns tables of the workload's data on each cluster. For clusters that have not answered, the
+/// kept data is taken from the `reported` rows of the log.
+pub fn screen(
+    workload: &WorkloadName,
+    found: &Result<Vec<CopyData>, String>,
+    reported: &[Arc<StoredData>],
+) -> String {
+    let text = match found {
+        Ok(found) => answers(workload, found, reported),
+        Err(reason) => format!("\n{}\n", t!("data-unknown", reason = reason.as_str())),
     };
 
+    let has_answered = |cluster: &ClusterName| {
+        found.iter().flatten().any(|copy| copy.cluster == *cluster && copy.failed.is_none())
+    };
+    let others = reported.iter().filter(|row| !has_answered(&row.cluster));
+    let others: Vec<KeptData> = others.filter_map(|row| KeptData::of(row)).collect();
+    match kept::advice(&others) {
+        Some(advice) => {
+            format!("{text}\n{}{advice}\n", kept::table(&others, verbund_client::now()).render())
+        }
+        None => text,
+    }
+}
+
+fn answers(workload: &WorkloadName, found: &[CopyData], reported: &[Arc<StoredData>]) -> String {
     let mut table = Table::new(vec![
         t!("column-cluster"),
         t!("column-copy"),
@@ -43,10 +66,13 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
                 (None, Some(ago)) => t!("data-left-ago", ago = ago),
                 (None, None) => t!("data-left"),
             };
-            if copy.role.is_none() && data.removing.is_none() {
-                gone.get_or_insert(&copy.cluster);
+            let has_kept = data.objects.iter().any(|object| object.usage == Some(Usage::Kept));
+            if (copy.role.is_none() || has_kept) && data.removing.is_none() {
+                gone.get_or_insert(copy.role.is_none().then_some(&copy.cluster));
             }
-            for row in cells(data, copy.role.is_some()) {
+
+            let in_log = reported.iter().find(|row| row.cluster == copy.cluster);
+            for row in cells(data, copy.role.is_some(), in_log.map(AsRef::as_ref)) {
                 rows += 1;
                 table
                     .row([copy.cluster.to_string(), role.clone()].into_iter().chain(row).collect());
@@ -56,7 +82,7 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
 
     let mut text = if rows > 0 { format!("\n{}", table.render()) } else { String::new() };
     if let Some(cluster) = gone {
-        let command = format!("verbund delete data {workload} --cluster {cluster}");
+        let command = delete_command(workload, cluster);
         text += &format!("{}\n", t!("data-clear-with", command = command));
     }
     if !silent.is_empty() {
@@ -67,7 +93,7 @@ pub fn screen(workload: &WorkloadName, found: &Result<Vec<CopyData>, String>) ->
 
 /// Returns the rows of one cluster. Without a copy there, even an empty namespace has a row,
 /// because it can be deleted.
-fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
+fn cells(data: &WorkloadData, has_copy: bool, in_log: Option<&StoredData>) -> Vec<[String; 4]> {
     let none = || "-".to_owned();
     let state = |phase: &Option<String>| match phase {
         _ if data.removing.is_some() => t!("data-removing"),
@@ -80,13 +106,24 @@ fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
     let cells = |object: &DataObject| {
         let (size, class) = (object.size.clone(), object.class.clone());
         let name = format!("{} {}", object.kind, object.name);
-        [name, size.unwrap_or_else(none), class.unwrap_or_else(none), state(&object.phase)]
+        let phase = kept_for(object, in_log).or_else(|| object.phase.clone());
+        [name, size.unwrap_or_else(none), class.unwrap_or_else(none), state(&phase)]
     };
     data.objects.iter().map(cells).collect()
 }
 
-/// Deletes the data that a workload left on a cluster when it moved away, the data of a standby that
-/// cannot follow, or kept files.
+/// Describes that an object is kept, and for how long if the log has that.
+fn kept_for(object: &DataObject, in_log: Option<&StoredData>) -> Option<String> {
+    let id = format!("{}/{}", object.kind, object.name);
+    let text = match in_log.and_then(|row| row.kept_times.get(&id)) {
+        Some(since) => t!("data-kept-for", age = age(verbund_client::now().saturating_sub(*since))),
+        None => t!("data-kept-now"),
+    };
+    (object.usage == Some(Usage::Kept)).then_some(text)
+}
+
+/// Deletes the kept data of a workload on one cluster, the data of a standby that cannot follow, or
+/// kept files.
 pub async fn clear(
     app: &App,
     workload: &WorkloadName,
@@ -111,9 +148,54 @@ pub async fn clear(
         None => t!("confirm-clear-files", cluster = place),
     };
     app.confirm(&question, yes)?;
-    let gone = clearing::submit(&client, &preview, &[Loss::DataLoss]).await? == Outcome::Gone;
 
-    let text = if gone && preview.has_copy {
+    let (value, text, exit) = submit(&client, workload, &preview).await?;
+    app.output.value(&value, || text)?;
+    Ok(exit)
+}
+
+/// Deletes the kept data of a workload on all clusters.
+pub async fn clear_everywhere(
+    app: &App,
+    workload: &WorkloadName,
+    yes: bool,
+) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let preview = erasing::preview(&client, workload).await?;
+
+    if !preview.clusters.is_empty() {
+        preview.clusters.iter().flat_map(|one| &one.risks).for_each(|risk| say(&risk.text()));
+        let clusters = listed(preview.clusters.iter().map(clearing::Preview::cluster));
+        app.confirm(&t!("confirm-clear", workload = workload.as_str(), cluster = clusters), yes)?;
+    } else if preview.unknown.is_empty() {
+        say(&t!("clear-nothing-kept", workload = workload.as_str()));
+    }
+
+    let (mut values, mut texts, mut worst) = (Vec::new(), String::new(), Exit::Ok);
+    for one in &preview.clusters {
+        let (value, text, exit) = submit(&client, workload, one).await?;
+        values.push(value);
+        texts += &text;
+        worst = worst.max(exit);
+    }
+
+    app.output.value(&values, || texts)?;
+    preview.check_complete(workload).map(|()| worst)
+}
+
+/// Deletes the data on one cluster. Returns the result for programs, and that for people.
+async fn submit(
+    client: &Client,
+    workload: &WorkloadName,
+    preview: &clearing::Preview,
+) -> Result<(Value, String, Exit), Failure> {
+    let cluster = preview.cluster();
+    let (name, place) = (workload.as_str(), cluster.as_str());
+    let gone = clearing::submit(client, preview, &[Loss::DataLoss]).await? == Outcome::Gone;
+
+    let text = if gone && !preview.objects().is_empty() {
+        t!("clear-done-objects", workload = name, cluster = place)
+    } else if gone && preview.has_copy {
         let files = preview.files.map(|what| match what {
             Discarded::KeptFiles => t!("clear-done-kept-files", workload = name, cluster = place),
             _ => t!("clear-done-files", workload = name, cluster = place),
@@ -137,14 +219,11 @@ pub async fn clear(
     if let Some(files) = preview.files {
         value["files"] = json!(files);
     }
-    app.output.value(&value, || text + "\n")?;
-    Ok(if gone { Exit::Ok } else { Exit::Unknown })
+    Ok((value, text + "\n", if gone { Exit::Ok } else { Exit::Unknown }))
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
-
     use super::*;
 
     fn copy(cluster: &str, role: Value, found: Value) -> CopyData {
@@ -173,7 +252,7 @@ mod tests {
             copy("west-1", Value::Null, Value::Null),
         ];
 
-        let text = screen(&workload, &Ok(found));
+        let text = screen(&workload, &Ok(found), &[]);
         let row =
             |cluster: &str| text.lines().find(|line| line.starts_with(cluster)).map(str::to_owned);
         let left = row("nord-1").unwrap();
@@ -185,9 +264,35 @@ mod tests {
         assert!(text.contains("verbund delete data kfz --cluster nord-1"), "{text}");
         assert!(text.contains(&t!("data-silent", clusters = "west-1")), "{text}");
 
-        let closed = screen(&workload, &Ok(vec![copy("nord-1", Value::Null, data(json!([])))]));
+        let closed =
+            screen(&workload, &Ok(vec![copy("nord-1", Value::Null, data(json!([])))]), &[]);
         assert!(closed.contains(&t!("data-namespace-only")), "{closed}");
-        assert_eq!(screen(&workload, &Ok(vec![copy("ost-1", json!("active"), json!([]))])), "");
-        assert!(screen(&workload, &Err("no route".to_owned())).contains("no route"));
+        assert_eq!(
+            screen(&workload, &Ok(vec![copy("ost-1", json!("active"), json!([]))]), &[]),
+            ""
+        );
+        assert!(screen(&workload, &Err("no route".to_owned()), &[]).contains("no route"));
+    }
+
+    #[test]
+    fn kept_claim_beside_a_copy_is_listed_with_its_age() {
+        let claim = |name: &str, usage: &str| json!({ "kind": "PersistentVolumeClaim", "name": name, "usage": usage });
+        let since = verbund_client::now() - 3 * 86_400_000;
+        let row = json!({
+            "workload": "kfz", "cluster": "nord-1", "organisation": "o1", "keptSince": since,
+            "objects": [{ "kind": "PersistentVolumeClaim", "name": "old", "bytes": 1_u64 << 35, "usage": "kept" }],
+            "keptTimes": { "PersistentVolumeClaim/old": since },
+        });
+        let (workload, rows) =
+            ("kfz".parse().unwrap(), [Arc::new(serde_json::from_value(row).unwrap())]);
+
+        let objects = data(json!([claim("new", "local"), claim("old", "kept")]));
+        let text = screen(&workload, &Ok(vec![copy("nord-1", json!("active"), objects)]), &rows);
+        let aged: Vec<&str> = text.lines().filter(|line| line.contains("3 d")).collect();
+        assert!(aged.len() == 1 && aged[0].contains("PersistentVolumeClaim old"), "{text}");
+        assert!(text.contains("verbund delete data kfz\n"), "{text}");
+
+        let silent = screen(&workload, &Ok(vec![copy("nord-1", Value::Null, Value::Null)]), &rows);
+        assert!(silent.contains("32 GiB") && silent.contains("3 d"), "{silent}");
     }
 }

@@ -122,19 +122,18 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     if !report.finished {
         return Ok(Exit::Unknown);
     }
-    let exit = if report.within_rto == Some(false) { Exit::CheckFailed } else { Exit::Ok };
-    offer_failback(app, &client, &preview, &args).await?;
-    Ok(exit)
+    let back = offer_failback(app, &client, &preview, &args).await?;
+    Ok(if report.within_rto == Some(false) { Exit::CheckFailed } else { back })
 }
 
 /// Moves the workload back if an option requires it or the user agrees. Otherwise prints the
-/// command for that.
+/// command for that. Returns the exit code of that move.
 async fn offer_failback(
     app: &App,
     client: &Client,
     drill: &Preview,
     args: &Drill,
-) -> Result<(), Failure> {
+) -> Result<Exit, Failure> {
     let question = if drill.missing_volumes().is_some() {
         t!("volumes-drill-failback")
     } else {
@@ -152,7 +151,7 @@ async fn offer_failback(
         }
     }
     say(&t!("drill-failback-later", command = format!("verbund move {} --back", args.workload)));
-    Ok(())
+    Ok(if is_wanted { Exit::Unknown } else { Exit::Ok })
 }
 
 async fn move_back(
@@ -160,7 +159,7 @@ async fn move_back(
     client: &Client,
     drill: &Preview,
     args: &Drill,
-) -> Result<(), Failure> {
+) -> Result<Exit, Failure> {
     // As the standby, the old cluster must first compare its files.
     let old = drill
         .before
@@ -175,9 +174,7 @@ async fn move_back(
 
     // The way back needs no consent to empty volumes, because the workload returns to its data.
     let agreed = Agreed { yes: true, dry_run: false, accept: vec![Loss::EmptyVolumes] };
-    moves::carry_out(app, client, request(args, Move::Failback), &agreed, &Follow::default())
-        .await
-        .map(drop)
+    moves::carry_out(app, client, request(args, Move::Failback), &agreed, &Follow::default()).await
 }
 
 fn request(args: &Drill, how: Move) -> Request {

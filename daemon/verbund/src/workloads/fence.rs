@@ -4,12 +4,14 @@ use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
-use verbund_model::{ClusterName, WorkloadName};
-use verbund_operations::workloads::unconfirmed;
+use verbund_model::resource::CopyRole;
+use verbund_model::{Accepted, ClusterName, WorkloadName};
+use verbund_operations::workloads::{placing, unconfirmed};
 use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::Confirm;
+use crate::output::warn;
 
 /// `cluster confirm-stopped`
 #[derive(Args)]
@@ -35,5 +37,22 @@ pub async fn confirm_stopped(app: &App, args: ClusterConfirmStopped) -> Result<E
         confirm.yes,
     )?;
 
-    app.change(&client, unconfirmed::confirm_stopped(workload, cluster, epoch)).await
+    let change = unconfirmed::confirm_stopped(workload.clone(), cluster.clone(), epoch);
+    let about = change.about.clone();
+    let accepted = client.write_if(change).await?;
+    let mut exit = app.tell(&about, &accepted, None)?;
+    if !matches!(accepted, Accepted::Unchanged { .. }) {
+        return Ok(exit);
+    }
+
+    // The log takes a wrong cluster or an earlier epoch for a repeated confirmation.
+    let copies = placing::placement(&client, &workload).await?.map(|placement| placement.copies);
+    for copy in copies.iter().flatten().filter(|copy| copy.role == CopyRole::Stopping) {
+        let command = unconfirmed::confirmation(&workload, &copy.cluster, copy.epoch);
+        warn(&t!("fence-other-copy", command = command));
+        if copy.cluster == cluster {
+            exit = Exit::Warnings;
+        }
+    }
+    Ok(exit)
 }

@@ -13,10 +13,8 @@ use verbund_machine::DryRun;
 use verbund_machine::planner::Lack;
 use verbund_model::resource::Waiting;
 use verbund_model::view::Kind;
-use verbund_operations::action::Risk as _;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::plan::{Changed, Planned, lines, plan_one};
-use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{placing, prune};
 use verbund_texts::t;
 use verbund_view::placements::difference;
@@ -48,13 +46,15 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
     }
 
     let requested = super::apply::read(app, &plan.of.files, plan.of.organisation.as_ref()).await?;
+    let secrets = plan.secrets.how(&requested)?;
     let client = app.client()?;
     let mut all = Vec::new();
     for workload in requested.workloads() {
-        all.push(plan_one(&client, workload, &plan.secrets.how(), plan.server, &mut say).await?);
+        all.push(plan_one(&client, workload, &secrets, plan.server, &mut say).await?);
     }
     let others = requested.plan_others(&client).await?;
-    let surplus = prune::preview(&client, &plan.prune.patterns, &requested).await?;
+    let surplus =
+        prune::preview(&client, &plan.prune.patterns, &requested, &plan.of.files.files).await?;
 
     let paint = app.output.paint();
     let mut values: Vec<Value> = all.iter().map(value).collect();
@@ -107,6 +107,9 @@ fn value(one: &Planned) -> Value {
         "report": one.dry.plan.report, "closed": one.dry.closed, "secrets": one.secrets,
         "volumesThatStay": claims::staying(&one.workload.spec),
     });
+    if !one.volumes.leaving.is_empty() {
+        value["kept"] = one.volumes.leaving.iter().map(|one| one.object.as_str()).collect();
+    }
     if let Some(tried) = &one.server {
         value["server"] = json!(tried);
     }
@@ -176,11 +179,9 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
         text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
     }
 
-    let without = MissingVolumes::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
-    for line in without
-        .iter()
-        .flat_map(|without| without.text().lines().map(str::to_owned).collect::<Vec<_>>())
-    {
+    let without = one.volumes.missing.as_ref().map(|missing| missing.text());
+    for line in one.volumes.notes.iter().chain(&without).flat_map(|text| text.lines()) {
+        let line = clean_line(line);
         text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
     }
     if let Some(not_now) = &dry.closed {
@@ -205,12 +206,8 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
         };
     }
 
-    let flags = [
-        (without.is_some(), " --accept empty-volumes"),
-        (plan.secrets.plain_secrets, " --plain-secrets"),
-        (plan.secrets.renew_secrets, " --renew-secrets"),
-    ];
-    let flags: String = flags.into_iter().filter_map(|(said, flag)| said.then_some(flag)).collect();
+    let accept = if without.is_some() { " --accept empty-volumes" } else { "" };
+    let flags = format!("{accept}{}", plan.secrets);
     let org = plan.of.organisation.as_ref().map_or_else(String::new, |org| format!(" --org {org}"));
     let prune: String =
         plan.prune.patterns.iter().map(|one| format!(" --prune {}", quoted(one))).collect();

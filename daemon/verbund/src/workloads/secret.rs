@@ -135,12 +135,22 @@ async fn list(
     let former = Former::read(client).await?;
     let taken = taken(client, &former).await?;
 
+    // Nobody can replace the secrets of a deleted workload until it is applied again.
+    let workloads = if to_rotate {
+        client.list_parts(Kind::Workload, &["organisation"]).await?
+    } else {
+        Vec::new()
+    };
+    let workloads: BTreeSet<&str> =
+        workloads.iter().map(|one| one.metadata.name.as_str()).collect();
+
     let mut rows: Vec<Exposure> = Vec::new();
     let mut kept = Vec::new();
     for resource in std::mem::take(&mut read.value) {
         let exposure = Exposure::of(from_resource(&resource)?, &former, &taken);
         if workload.is_none_or(|wanted| *wanted == exposure.secret.workload)
-            && (!to_rotate || exposure.is_known())
+            && (!to_rotate
+                || (exposure.is_known() && workloads.contains(exposure.secret.workload.as_str())))
         {
             rows.push(exposure);
             kept.push(resource);

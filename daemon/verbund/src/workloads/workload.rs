@@ -15,6 +15,8 @@ use verbund_operations::documents::document::{self, Described, Origin};
 use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::members::hand_over;
 use verbund_operations::resource::none;
+use verbund_operations::workloads::data::everywhere;
+use verbund_operations::workloads::kept::{self, LocalClaims};
 use verbund_operations::workloads::progress::Goal;
 use verbund_operations::workloads::silence::Silences;
 use verbund_operations::workloads::unconfirmed::{Unconfirmed, unconfirmed};
@@ -79,8 +81,8 @@ pub struct DeleteData {
     #[arg(value_name = "WORKLOAD")]
     pub name: WorkloadName,
     #[arg(long, value_name = "CLUSTER")]
-    pub cluster: ClusterName,
-    #[arg(long)]
+    pub cluster: Option<ClusterName>,
+    #[arg(long, requires = "cluster")]
     pub kept_files: bool,
     #[command(flatten)]
     pub confirm: Confirm,
@@ -88,7 +90,10 @@ pub struct DeleteData {
 
 pub async fn delete_data(app: &App, args: DeleteData) -> Result<Exit, Failure> {
     let DeleteData { name, cluster, kept_files, confirm } = args;
-    data::clear(app, &name, &cluster, kept_files, confirm.yes).await
+    match cluster {
+        Some(cluster) => data::clear(app, &name, &cluster, kept_files, confirm.yes).await,
+        None => data::clear_everywhere(app, &name, confirm.yes).await,
+    }
 }
 
 /// `describe standby`
@@ -208,8 +213,10 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
 }
 
 async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
-    let read = client.get(Kind::Workload, name.as_str()).await?;
-    let resource = read.ok_or_else(|| none(Kind::Workload, name.as_str()))?.value;
+    let Some(read) = client.get(Kind::Workload, name.as_str()).await? else {
+        return show_deleted(app, client, name).await;
+    };
+    let resource = read.value;
     let placement = placing::placement(client, name).await?;
     let mut incidents = client.list(Kind::Incident).await?.value;
     incidents
@@ -218,7 +225,12 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         Some(placement) => unconfirmed(client, placement).await?,
         None => Vec::new(),
     };
-    let found = verbund_operations::workloads::data::everywhere(client, name).await;
+    let (found, reported) = tokio::join!(everywhere(client, name), kept::rows_of(client, name));
+
+    let failover = from_resource::<Workload>(&resource)?.spec.failover;
+    let local =
+        reported.iter().filter_map(|row| LocalClaims::of(row, placement.as_ref()?, failover));
+    let local: String = local.map(|claims| claims.text() + "\n").collect();
 
     let value = json!({
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
@@ -226,9 +238,29 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
     });
     let text =
         screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
-            + &data::screen(name, &found);
+            + &data::screen(name, &found, &reported)
+            + &local;
     app.output.value(&value, || text)?;
     Ok(Exit::Ok)
+}
+
+/// Shows the data that a deleted workload has left. The exit code remains that for a missing
+/// workload, because scripts wait for it.
+async fn show_deleted(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
+    let missing = none(Kind::Workload, name.as_str());
+    if app.output.format() != Format::Table {
+        return Err(missing);
+    }
+
+    let (found, reported) = tokio::join!(everywhere(client, name), kept::rows_of(client, name));
+    let mut answers = found.iter().flatten().flat_map(|copy| copy.found.iter().flatten());
+    if reported.is_empty() && answers.all(|data| data.objects.is_empty()) {
+        return Err(missing);
+    }
+
+    let heading = t!("data-deleted", workload = name.as_str());
+    crate::output::print(&format!("{heading}\n{}", data::screen(name, &found, &reported)))?;
+    Ok(missing.exit())
 }
 
 fn screen(

@@ -16,7 +16,7 @@ use verbund_kit::{Site, UserCli, until_true};
 use crate::sites::{found, join, site_with_pki};
 
 /// Requests from clients outside the federation.
-trait Outside {
+pub trait Outside {
     fn get(&self, path: &str) -> (u16, String, Vec<u8>);
     fn tls(&self, cli: &UserCli, path: &str) -> String;
     fn bundle_of(&self, cli: &UserCli, domain: &str) -> serde_json::Value;
@@ -258,8 +258,6 @@ fn excluded_site_has_an_empty_bundle() {
         "--yes",
     ];
     cli.call(&exclude).expect(0);
-    let said = cli.call(&["--context", "one", "directive", "submit", &file, "--wait", "20s"]);
-    assert!(matches!(said.code, 0 | 4), "{}", said.all());
 
     let after = nord.bundle_of(&cli, "sued.dvc");
     assert_eq!(after["keys"].as_array().map(Vec::len), Some(0), "{after}");

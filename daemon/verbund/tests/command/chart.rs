@@ -125,6 +125,17 @@ fn digest(object: &Value) -> String {
 
 #[test]
 #[ignore = "system: make test-system"]
+fn list_in_a_chart_displaces_no_object() {
+    let scene = Scene::new();
+    let item = |name: &str| json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name } });
+    let list = json!({ "apiVersion": "v1", "kind": "List", "metadata": {}, "items": [item("a"), item("b")] });
+    scene.file("templates/list.yaml", &serde_json::to_string_pretty(&list).unwrap());
+
+    assert_eq!(scene.manifests().len(), 4);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
 fn chart_renders_to_manifests() {
     let scene = Scene::new();
     let found = scene.manifests();

@@ -29,8 +29,9 @@ fn log_format_is_upgraded_step_by_step() {
     let said = cli.call(&rename).expect(1);
     assert!(said.err.contains("verbund federation upgrade"), "{}", said.all());
 
-    for format in 2..=verbund_machine::FORMAT {
-        let plan = format!("Every node supports log format {format}; {} is in use", format - 1);
+    // From format 6 on, one step reaches the newest.
+    for (before, format) in (1..).zip((2..=6).chain([verbund_machine::FORMAT])) {
+        let plan = format!("Every node supports log format {format}; {before} is in use");
         assert!(one(&["upgrade", "plan"]).expect(5).out.contains(&plan));
         one(&["upgrade", "apply", "--yes"]).expect(0);
     }
@@ -194,6 +195,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
             &medium,
             "--yes",
         ]);
+        assert!(said.err.contains("Nothing is in force"), "{}", said.all());
         assert!(
             said.expect(0).err.contains(&key),
             "the command must show each key before it signs"

@@ -216,7 +216,8 @@ fn federation_works_with_all_keys_in_a_token() {
 
     // The coordinator's key in the token also signs directives.
     let (file, reason) = (cli.text("exclusion.json"), "its keys were copied");
-    vault.run(&["org", "exclude", "akdb", "--reason", reason, "--out", &file, "--yes"]).expect(0);
+    let exclude = ["org", "exclude", "akdb", "--reason", reason, "--file-only", "--out", &file];
+    vault.run(&[&exclude[..], &["--yes"]].concat()).expect(0);
     vault.run(&["directive", "submit", &file, "--site", "nord"]).expect(0);
     let said = vault.run(&["get", "organisations", "akdb", "-o", "json"]).expect(0);
     assert_eq!(said.json()["status"]["standing"], "excluded");

@@ -1,9 +1,125 @@
-//! If a remaining site answers, it computes the impact of an exclusion, even if the coordinator's
-//! context names the excluded site.
+//! Exclusions in a federation with one coordinator.
 
-use verbund_kit::UserCli;
+use verbund_kit::{Said, UserCli};
 
+use crate::certificates::Outside as _;
 use crate::sites::{found, join, site_with_pki};
+use crate::two_clusters::Page;
+
+/// Runs a command of the coordinator. Its words have no spaces.
+fn run(cli: &UserCli, command: &str) -> Said {
+    cli.call(&["--context", "one"].into_iter().chain(command.split(' ')).collect::<Vec<_>>())
+}
+
+fn create_organisation(cli: &UserCli, name: &str) {
+    let key = cli.new_key("user", name).unwrap();
+    let create = ["--context", "one", "create", "org", name, "--administrator-key", &key];
+    cli.call(&create).expect(0);
+}
+
+fn is_excluded(cli: &UserCli, member: &str) -> bool {
+    run(cli, &format!("get {member} -o json")).expect(0).json()["status"]["standing"] == "excluded"
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn only_coordinator_excludes_with_one_command() {
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
+    let (_at_nord, _at_sued) = (found(&cli, &nord), join(&cli, &sued, "DE-BY"));
+    create_organisation(&cli, "akdb");
+
+    // Neither `--file-only` nor `approve` submits.
+    let said = run(&cli, "exclude org akdb --reason x --file-only --out akdb.json --yes").expect(0);
+    assert!(said.out.starts_with("Not in force yet"), "{}", said.all());
+    let said = run(&cli, "approve akdb.json --yes").expect(0);
+    assert!(said.err.starts_with("Nothing is in force"), "{}", said.all());
+    assert!(!is_excluded(&cli, "organisations akdb"));
+
+    let said = run(&cli, "submit akdb.json --site nord --site nrod").expect(0);
+    assert!(said.err.contains("nrod did not accept"), "{}", said.all());
+    assert!(!said.err.contains("already in force"), "{}", said.all());
+    assert!(is_excluded(&cli, "organisations akdb"));
+
+    let said = run(&cli, "exclude site sued --reason x --out sued.json --yes -o json").expect(0);
+    assert!(is_excluded(&cli, "sites sued"), "{}", said.all());
+    assert_eq!(nord.bundle_of(&cli, "sued.dvc")["keys"], serde_json::json!([]));
+    let value = said.json();
+    assert!(value["file"] == "sued.json" && value["submission"]["enforced"][0]["site"] == "nord");
+
+    // Scripts of earlier releases submit it themselves.
+    let said = run(&cli, "submit sued.json").expect(0);
+    assert!(said.err.contains("already in force"), "{}", said.all());
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn only_coordinator_excludes_with_one_button() {
+    let cli = UserCli::temporary().unwrap();
+    let _running = found(&cli, &site_with_pki(&cli, "nord"));
+    create_organisation(&cli, "akdb");
+    let page = Page::of(&cli, "one");
+
+    let mut shown = String::new();
+    verbund_kit::until_true("the page did not offer to exclude at once", || {
+        shown = page.post("/exclusion/draw", "who=org:akdb&reason=sold");
+        shown.contains("Sign and exclude now")
+    });
+    let form = format!("sure=yes&directive={}", hidden(&shown, "directive"));
+
+    // A form that has not announced it does not submit.
+    assert!(page.post("/exclusion/sign", &form).contains("not in force yet"));
+    assert!(!is_excluded(&cli, "organisations akdb"));
+
+    let answer =
+        page.send("POST /exclusion/sign", &format!("{form}&last={}", hidden(&shown, "last")));
+    assert!(answer.contains("location: /directives/"), "{answer}");
+    verbund_kit::until_true("akdb is not excluded", || is_excluded(&cli, "organisations akdb"));
+}
+
+/// Returns the value of a hidden field, encoded for a form.
+fn hidden(html: &str, name: &str) -> String {
+    let (_, rest) = html.split_once(&format!("name=\"{name}\" value=\"")).unwrap();
+    let value = rest.split('"').next().unwrap().replace("&quot;", "\"").replace("&#34;", "\"");
+    value.bytes().map(|byte| format!("%{byte:02X}")).collect::<Vec<_>>().concat()
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn commands_name_what_they_leave_undone() {
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
+    let (_at_nord, _at_sued) = (found(&cli, &nord), join(&cli, &sued, "DE-BY"));
+    let warns = |command: &str, part: &str| {
+        let said = run(&cli, command);
+        assert!(said.err.contains(part), "{command}: {}", said.all());
+        said.code
+    };
+
+    assert_eq!(warns("get sites nord --to-rotate", "ignores --to-rotate"), 0);
+    assert_eq!(warns("get incidents --open --org dataport", "ignores --org"), 0);
+    assert_eq!(warns("federation recover --dry-run --survivor sued", "ignores --survivor"), 0);
+    let status = format!("keys rotate ca status --data-dir {}", nord.data_dir().display());
+    assert_eq!(warns(&format!("{status} --certificate ca.pem"), "ignores --certificate"), 0);
+    assert!(!run(&cli, &status).expect(0).err.contains("ignores"));
+
+    let invite = "invite ost --org amt-sued --role";
+    assert_eq!(warns(&format!("{invite} softwarebetreiber"), "keeps its roles"), 0);
+    let said = run(&cli, &format!("{invite} plattformbetreiber --out ost.invitation")).expect(0);
+    assert!(!said.err.contains("keeps its roles"), "{}", said.all());
+
+    // The site's keys exist, in files and without an address for revocation lists.
+    let ost = crate::sites::new_site(&cli, "ost");
+    ost.init(&cli, &[]).unwrap();
+    let join = "join ost.invitation --no-wait --land DE-BB --data-dir ost/data";
+    let token = format!("--custody pkcs11:token=safe?module-path={}", cli.text("module.so"));
+    assert_eq!(warns(&format!("{join} {token}"), "contains the key itself"), 1);
+    assert_eq!(warns(&format!("{join} --pki-url http://ost.example"), "do not contain"), 8);
+
+    assert!(!run(&cli, "resume site sued").expect(0).err.contains("resume org"));
+    run(&cli, "suspend org amt-sued --yes").expect(0);
+    assert_eq!(warns("resume site sued", "verbund resume org amt-sued"), 0);
+}
 
 #[test]
 #[ignore = "system: make test-system"]

@@ -113,7 +113,7 @@ fn gaps_are_named_before_and_after_apply() {
     let mut unlisted = with_files(&[]);
     unlisted.as_object_mut().unwrap().remove("data");
     let file = scene.document("Workload", "fach", &unlisted);
-    run.says(&format!("plan -f {file}"), 5, &["ends its protection"]);
+    run.says(&format!("plan -f {file}"), 5, &["its files are no longer copied"]);
 
     let ingress = json!({ "apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": { "name": "web" },
         "spec": { "ingressClassName": "traefik" } });
@@ -240,6 +240,7 @@ fn warning_about_a_destroyed_cluster_can_be_ended() {
     let confirm = "cluster confirm-stopped fach --cluster nord-1 --epoch 1";
     let delete = "delete data fach --cluster nord-1 --kept-files --yes";
     run.says(delete, 1, &["nothing was deleted", confirm, "remove the cluster"]);
+    run.says("cluster confirm-stopped fach --cluster nord-1 --epoch 0 --yes", 4, &[confirm]);
     run.says(&format!("{confirm} --yes"), 0, &[]);
     run.says("cluster remove nord-1 --yes", 0, &[]);
 
@@ -268,6 +269,27 @@ fn move_without_the_last_files_fails() {
 
     run.says("cluster drain nord-1 --yes", 6, &ended[..1]);
     assert_eq!(run.log()["source"], "nord-1");
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn drill_with_an_interrupted_failback_does_not_succeed() {
+    let run = Copying::new();
+    let (cli, report) = (&run.scene.cli, run.scene.cli.path("drill.json"));
+    let drill =
+        ["--context", "anna", "drill", "fach", "-y", "--failback", "--report", "drill.json"];
+    let mut drill = cli.spawn(&drill, &cli.path("drill.log")).unwrap();
+    verbund_kit::until_true("the drill wrote no report", || report.exists());
+
+    // The way back cannot finish without this volume.
+    let _blocked = run.nord.volume();
+    let mut ended = None;
+    verbund_kit::until_true("the drill did not end", || {
+        let _gone = drill.signal(rustix::process::Signal::INT);
+        ended = drill.wait(std::time::Duration::from_millis(200)).ok();
+        ended.is_some()
+    });
+    assert_eq!(ended.unwrap().code(), Some(7), "{}", drill.log_tail());
 }
 
 #[test]

@@ -136,6 +136,7 @@ impl CommandContext<'_> {
         }
         self.forget_exceptions(&ExceptionSubject::Place(subject));
         self.resolve_incidents(name);
+        self.forget_stored_at(name);
 
         self.revoke(&agent);
         self.delete::<ClusterAddresses>(name);

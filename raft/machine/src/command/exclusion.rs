@@ -32,7 +32,8 @@ impl CommandContext<'_> {
     }
 
     /// Ends memberships: changes the standing, and removes nodes with their votes, keys,
-    /// invitations, offerings and findings. An excluded member stays excluded.
+    /// invitations, offerings, findings and reports of stored data. An excluded member stays
+    /// excluded.
     pub(super) fn dismiss(&mut self, reach: &Distrust, standing: Standing) {
         let changes = |found: Standing| found != standing && found != Standing::Excluded;
         self.lift_suspensions(|suspension| {
@@ -73,6 +74,9 @@ impl CommandContext<'_> {
         self.take_offerings_down(reach);
         self.end_orders_of(&reach.organisations);
         reach.sites.iter().for_each(|site| self.drop_findings(site));
+        for site in &reach.sites {
+            self.state.clusters_of(site).for_each(|cluster| self.forget_stored_at(&cluster));
+        }
     }
 
     fn distrust(&mut self, reach: &Distrust, directive: Hash) {
@@ -114,8 +118,9 @@ impl CommandContext<'_> {
 
     /// Plans the first batch of workloads that ran at excluded sites, the most urgent first. The
     /// rest is due work. This ignores who decides on a workload's failover, because m coordinators
-    /// ordered the exclusion. A copy that may still run there is stopped by its own protection,
-    /// never by a report from the site.
+    /// ordered the exclusion. Only a workload that would start without its data waits for its
+    /// owner. A copy that may still run there is stopped by its own protection, never by a report
+    /// from the site.
     fn move_workloads_away(&mut self, sites: &BTreeSet<SiteName>) {
         let mut concerned: Vec<WorkloadName> = excluded(&self.state.index.inventory, sites);
         concerned.retain(|name| self.state.living(name).is_ok());

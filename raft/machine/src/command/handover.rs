@@ -88,12 +88,13 @@ impl CommandContext<'_> {
         approvals.iter().find(may_run).copied()
     }
 
-    /// Gives the workload, with its orders, changes and incidents, to another organisation.
+    /// Gives the workload, with its orders, data, changes and incidents, to another organisation.
     /// Everything was checked before.
     pub(crate) fn hand_over(&mut self, name: &WorkloadName, to: &OrgName) {
         let Ok(workload) = self.living(name).cloned() else { return };
         self.hand_orders_over(name, &workload.organisation, to);
         self.put(Workload { organisation: to.clone(), ..workload });
+        self.hand_stored_over(name, to);
         for change in self.state.index.changes.of(name) {
             if let Some(change) =
                 self.state.find::<ChangeTicket>(&change).map(|found| found.value.clone())

@@ -147,9 +147,8 @@ impl CommandContext<'_> {
         }
 
         let names = self.state.index.incidents.of(workload).into_iter();
-        let mut earlier = names
-            .filter(|name| name.as_str().starts_with(VULNERABILITY))
-            .filter_map(|name| self.state.incident(&name));
+        let mut earlier =
+            names.filter(is_about_vulnerability).filter_map(|name| self.state.incident(&name));
         if let Some(open) = earlier.find(|found| !found.value.resolved) {
             return Ok(Accepted::Unchanged { version: open.version });
         }
@@ -437,10 +436,13 @@ impl CommandContext<'_> {
             .iter()
             .find(|copy| copy.role != CopyRole::Standby)
             .map(|copy| &copy.cluster);
-        if let (true, Some(cluster)) = (left.is_empty(), serving.or(placement.home.as_ref())) {
+        // The placement forgets a parallel copy at an excluded site.
+        let local = self.state.index.inventory.local_claims(&placement.workload);
+        let cluster = serving.or(placement.home.as_ref()).or(local.and_then(BTreeSet::first));
+        if let (true, Some(cluster)) = (left.is_empty(), cluster.cloned()) {
             let reason =
                 missing.unwrap_or_else(|| IncidentReason::NoCopy { cluster: cluster.clone() });
-            self.open_incident(&placement.workload, cluster, &reason, Some(decision));
+            self.open_incident(&placement.workload, &cluster, &reason, Some(decision));
         }
     }
 }
@@ -460,7 +462,11 @@ fn is_reported(incident: &Incident) -> bool {
 
 #[must_use]
 pub fn is_from_person(incident: &Incident) -> bool {
-    is_reported(incident) && !incident.name.as_str().starts_with(VULNERABILITY)
+    is_reported(incident) && !is_about_vulnerability(&incident.name)
+}
+
+pub(crate) fn is_about_vulnerability(incident: &TicketName) -> bool {
+    incident.as_str().starts_with(VULNERABILITY)
 }
 
 fn is_well(observation: &Observation) -> bool {

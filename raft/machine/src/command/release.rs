@@ -2,11 +2,15 @@
 //! (Rahmenwerk 5.3.5).
 
 use verbund_model::phrase;
-use verbund_model::resource::{ChangeKind, Cluster, Coverage, Mode, Stage, Workload};
+use verbund_model::resource::{
+    ChangeKind, Cluster, CopyRole, Coverage, Mode, PlacedCopy, Placement, Stage, Workload,
+};
 use verbund_model::{Command, Refusal, WorkloadName};
 
 use super::planning::Ticket;
+use super::release_fields::check_lent_fields;
 use crate::command_context::{CommandContext, conflict, invalid, within};
+use crate::format::LISTED_RELEASES;
 use crate::limits::MAX_COPIES;
 use crate::reason::{FreezeReason, Purpose};
 use crate::state::State;
@@ -27,6 +31,10 @@ impl CommandContext<'_> {
 
         let old = self.state.workload(name).map(|held| &held.value);
         check_lent_stage(old, new)?;
+        if let Some(old) = old.filter(|_| self.state.format() >= LISTED_RELEASES) {
+            check_lent_fields(old, new, self.state.format())?;
+        }
+
         let Some((old, new)) = old.zip(new).filter(|(old, _)| is_production(old)) else {
             return Ok(None);
         };
@@ -58,6 +66,24 @@ impl CommandContext<'_> {
 }
 
 impl State {
+    /// Fails if the plan of a release takes a running copy away from its cluster. Listed fields can
+    /// cause that, such as amounts for which the cluster has no room.
+    pub(super) fn check_release_stays(&self, planned: &Placement) -> Result<(), Refusal> {
+        let before = self.placement(&planned.workload);
+        let Some(before) = before.filter(|_| self.format() >= LISTED_RELEASES) else {
+            return Ok(());
+        };
+
+        let is_active = |copy: &&PlacedCopy| copy.role == CopyRole::Active;
+        let stays = |copy: &PlacedCopy| {
+            planned.copies.iter().filter(is_active).any(|after| after.cluster == copy.cluster)
+        };
+        let mut active = before.value.copies.iter().filter(is_active);
+        active.find(|copy| self.serves(copy) && !stays(copy)).map_or(Ok(()), |copy| {
+            Err(conflict(phrase::release_moves_copy(&planned.workload, &copy.cluster)))
+        })
+    }
+
     /// Fails if a workload cannot be held like this. A cluster that was held before may be gone.
     pub(super) fn check_hold(&self, workload: &Workload) -> Result<(), Refusal> {
         let hold = &workload.spec.hold;
@@ -84,6 +110,6 @@ pub fn check_lent_stage(old: Option<&Workload>, new: Option<&Workload>) -> Resul
     }
 }
 
-fn is_production(workload: &Workload) -> bool {
+pub(super) fn is_production(workload: &Workload) -> bool {
     workload.spec.requirements.stage == Stage::Production
 }

@@ -82,8 +82,10 @@ impl CommandContext<'_> {
         revision: u64,
         recipients: &BTreeMap<SiteName, Recipient>,
     ) -> Decision {
-        self.living(workload)?;
         let key = (workload.clone(), name.clone());
+        if !self.state.is_kept_secret(&key) {
+            self.living(workload)?;
+        }
         let found = self.existing::<SealedSecret>(&key)?;
         let (version, mut secret) = (found.version, found.value.clone());
 
@@ -129,6 +131,10 @@ impl CommandContext<'_> {
             return Err(conflict(phrase::secret_needed(what)));
         }
 
+        if self.state.is_kept_secret(&key) && self.state.sign_in(&self.author.key).is_some() {
+            return Err(conflict(phrase::kept_secret_needs_person(label::<SealedSecret>(&key))));
+        }
+
         let owner = self.state.workload(workload).map(|held| &held.value);
         let release = self.prepare_release(workload, owner)?;
         self.delete::<SealedSecret>(&key);
@@ -172,6 +178,11 @@ fn is_data_key(key: &str) -> bool {
 }
 
 impl State {
+    /// Returns true if a secret has outlived its workload, because kept data may need it.
+    fn is_kept_secret(&self, key: &(WorkloadName, SecretName)) -> bool {
+        self.workload(&key.0).is_none() && self.secret(key).is_some()
+    }
+
     /// Fails unless each recipient is a member, and its present sealing key was used.
     pub(super) fn check_recipients(
         &self,
@@ -249,15 +260,14 @@ impl State {
 
     /// Returns the secrets whose values must be replaced, because an excluded member knows them: a
     /// site that could open them, or a former owner. Leaves out secrets whose present owner was
-    /// excluded, because nobody is left to replace them.
+    /// excluded, because nobody is left to replace them, and those of deleted workloads until they
+    /// are applied again.
     pub fn secrets_to_rotate(&self) -> impl Iterator<Item = &Held<SealedSecret>> {
         let any = self.directives().next().is_some();
         self.secrets().filter(move |secret| {
             let SealedSecret { workload, organisation, exposed, .. } = &secret.value;
-            let owner = self
-                .workload(workload)
-                .map_or(organisation, |workload| &workload.value.organisation);
-            any && !self.is_excluded_organisation(owner)
+            let owner = self.workload(workload).map(|workload| &workload.value.organisation);
+            any && owner.is_some_and(|owner| !self.is_excluded_organisation(owner))
                 && (self.is_excluded_organisation(organisation)
                     || exposed.iter().any(|site| self.is_excluded_site(site)))
         })
@@ -271,5 +281,6 @@ impl State {
     ) -> impl Iterator<Item = &'a Held<SealedSecret>> {
         self.secrets()
             .filter(move |secret| secret.value.exposed.iter().any(|site| sites.contains(site)))
+            .filter(move |secret| self.workload(&secret.value.workload).is_some())
     }
 }

@@ -3,7 +3,7 @@
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, LicenceVeto, Millis,
-    Mode, Organisation, Placement, SealedSecret, Workload,
+    Mode, Organisation, Placement, Workload,
 };
 use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -33,12 +33,17 @@ impl CommandContext<'_> {
 
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
         let new_database = old.is_some_and(|old| database(&old.value) != database(&workload));
-        let ticket = match self.prepare_release(name, Some(&workload))? {
+        let release = self.prepare_release(name, Some(&workload))?;
+        let is_release = release.is_some();
+        let ticket = match release {
             Some(release) => release,
             None => self.planned_change(&workload, Purpose::Apply, emergency)?,
         };
         let plan = self.state.plan_applied(&workload, self.now, ticket.name.clone())?;
 
+        if is_release {
+            self.state.check_release_stays(&plan.placement)?;
+        }
         if let Some(expected) = expect {
             let found = plan_hash(&plan.placement);
             if found != expected {
@@ -80,6 +85,7 @@ impl CommandContext<'_> {
         let placement = self.state.find::<Placement>(name).map(|found| found.value.clone());
         let ticket = self.normal_change(&workload, Purpose::Delete)?;
         let change = ticket.name.clone();
+        self.note_last_places(name);
         self.put(Workload { deleting: true, ..workload });
         self.put_ticket(ticket);
         if let Some(mut placement) = placement {
@@ -101,7 +107,7 @@ impl CommandContext<'_> {
     }
 
     /// Deletes a workload that is marked for deletion, with everything about it, once no copy is
-    /// left.
+    /// left. Its stored data stays.
     pub(crate) fn forget_if_stopped(&mut self, name: &WorkloadName) {
         let Some(workload) =
             self.state.find::<Workload>(name).filter(|workload| workload.value.deleting)
@@ -124,9 +130,7 @@ impl CommandContext<'_> {
         for site in self.state.index.vetoes.of(name) {
             self.delete::<LicenceVeto>(&(site, name.clone()));
         }
-        for secret in self.state.index.secrets.of(name) {
-            self.delete::<SealedSecret>(&(name.clone(), secret));
-        }
+        self.forget_secrets_without_data(name);
         self.delete_incidents(name);
         for change in self.state.index.changes.of(name) {
             self.delete::<ChangeTicket>(&change);
@@ -178,6 +182,7 @@ impl State {
         self.check_workload(&workload.name, &workload.spec)?;
         self.check_hold(workload)?;
         self.check_ordered(workload)?;
+        self.check_customer_stays(workload)?;
         self.check_names(workload)
     }
 

@@ -1,13 +1,14 @@
 //! Workloads of an excluded organisation, taken over by another one.
 
 use verbund_model::resource::{
-    Action, CopyRole, FailoverAuthority, Mode, OrgRole, Proposal, UserRole, WorkloadSpec,
+    Action, CopyRole, FailoverAuthority, Mode, OrgRole, Proposal, Usage, UserRole, WorkloadSpec,
 };
 use verbund_model::{Accepted, Command, Hash, Refusal};
 
 use crate::exclusions::{exclude, organisation_order};
 use crate::scenario::{Scenario, requirements, spec, workload};
 use crate::secrets::sealed;
+use crate::stored_data::{claim, report};
 use crate::support::build::name;
 use crate::support::keys::Signer;
 
@@ -82,6 +83,25 @@ fn owner(scenario: &Scenario) -> String {
 fn refused(scenario: &mut Scenario, author: &Signer, command: Command, part: &str) {
     let refusal = scenario.refused_everywhere(author, command).to_string();
     assert!(refusal.contains(part), "{refusal}");
+}
+
+#[test]
+fn stored_data_follows_a_handover() {
+    let (mut scenario, _) = scenario();
+    let stored = report("c-nord", "w", &[claim("old", Usage::Kept)]);
+    scenario.federation.act(&scenario.agent("c-nord"), stored);
+    let owner_of_data = |scenario: &Scenario| {
+        scenario.federation.state.all_stored_data().next().unwrap().value.organisation.to_string()
+    };
+
+    let order = organisation_order(&scenario.federation, "b");
+    exclude(&mut scenario, order);
+    let subject = propose(&mut scenario, 0, "kost");
+    scenario.federation.act(&scenario.federation.coordinator(1), Command::Approve { subject });
+    assert_eq!(owner_of_data(&scenario), "b");
+
+    scenario.federation.act(&scenario.ada(), Command::TakeWorkload { proposal: subject });
+    assert_eq!(owner_of_data(&scenario), "kost");
 }
 
 #[test]

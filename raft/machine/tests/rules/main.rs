@@ -52,6 +52,7 @@ mod sessions;
 mod sign_ins;
 mod snapshots;
 mod statements;
+mod stored_data;
 mod succession;
 mod support;
 mod suspensions;

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 use verbund_machine::offer_digest;
 use verbund_model::catalogue::{IncidentMessage, Order, OrderAct, OrderStep};
-use verbund_model::resource::{CopyPhase, Millis, WorkloadSpec};
-use verbund_model::{Command, Document};
+use verbund_model::resource::{CopyPhase, FailoverAuthority, Millis, WorkloadSpec};
+use verbund_model::{Command, Document, SiteName};
 
 use crate::market::{DAY, Market, ordered_spec, publish, workload};
 use crate::scenario::{ended, observation};
@@ -142,6 +142,35 @@ fn change_that_is_refused_halfway_is_rolled_back() {
         acts(&market)[3..],
         [OrderAct::ChangeRequested, OrderAct::Approved, OrderAct::ChangeRefused]
     );
+}
+
+#[test]
+fn rollback_does_not_move_a_workload_with_volumes() {
+    let moves_back = |failover, format| {
+        let at = |site: &str| {
+            let mut spec = WorkloadSpec { failover, ..ordered_spec() };
+            spec.requirements.sites = [name(site)].into();
+            workload("b", Some("kost"), spec)
+        };
+        let mut market = Market::with_format(format);
+        market.activate(&[]);
+        market.provide(at("nord"));
+        market.step(market.changing("17.1", "m"));
+        market.step(OrderStep::Approve {});
+        market.provide(at("site-c"));
+
+        market.step(OrderStep::Refuse { reason: "no room".to_owned() });
+        let state = &market.scenario.federation.state;
+        let has_incident =
+            state.incidents().any(|held| held.value.name.as_str().starts_with("rollback-"));
+        let sites = &state.workload(&name("db")).unwrap().value.spec.requirements.sites;
+        assert_eq!(has_incident, sites.contains(&name::<SiteName>("site-c")));
+        !has_incident
+    };
+
+    assert!(!moves_back(FailoverAuthority::Ask, verbund_machine::FORMAT));
+    assert!(moves_back(FailoverAuthority::Automatic, verbund_machine::FORMAT));
+    assert!(moves_back(FailoverAuthority::Ask, 7));
 }
 
 #[test]

@@ -11,6 +11,7 @@
 pub mod calm;
 mod generator;
 mod healing;
+mod stored;
 
 use self::generator::Generator;
 use crate::runs::{self, Counts, Least, Run};
@@ -75,6 +76,7 @@ fn run_scenario(run: &Run, counts: &mut Counts) -> State {
             other = restored(&scenario.federation.state);
         }
         let bytes = entry(scenario.federation.clock, &signed(&author, statement.to_payload()));
+        let earlier = scenario.federation.state.clone();
         let applied = scenario.federation.apply_bytes(&bytes);
         let place = format!("federation {}, case {case}, {command:?}", run.number);
         let theirs = other.apply(
@@ -83,6 +85,7 @@ fn run_scenario(run: &Run, counts: &mut Counts) -> State {
             &scenario.federation.verifier,
         );
         assert_eq!(theirs, applied, "{place}");
+        stored::check(&earlier, &command, &scenario.federation.state, &place);
         counts.add_outcome(&command, applied.outcome.as_ref().unwrap());
 
         if (case + run.number).is_multiple_of(CALM_INTERVAL) {

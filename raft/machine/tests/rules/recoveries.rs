@@ -242,15 +242,11 @@ fn database_keeps_the_epoch_of_its_primary() {
 }
 
 #[test]
-fn only_unknown_workloads_may_be_lost() {
-    assert!(
-        !Scenario::new().federation.state.may_have_lost(&workload("lost")),
-        "nothing is lost without a recovery"
-    );
+fn lost_workload_does_not_count_as_deleted() {
     let scenario = recovered_with_workloads(1);
-    let lost = ["kept", "deleted", "lost"]
-        .map(|name| scenario.federation.state.may_have_lost(&workload(name)));
-    assert_eq!(lost, [false, false, true]);
+    let deleted = ["kept", "deleted", "lost"]
+        .map(|name| scenario.federation.state.deleted_epoch(&workload(name)).is_some());
+    assert_eq!(deleted, [false, true, false]);
 }
 
 #[test]

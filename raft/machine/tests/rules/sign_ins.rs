@@ -1,5 +1,6 @@
 //! A portal lends roles to a short-lived key.
 
+mod listed;
 mod releases;
 
 use std::collections::BTreeSet;
@@ -81,6 +82,41 @@ impl Scene {
             Outcome::Refused(Refusal::NotAuthorised { .. } | Refusal::KeyRevoked { .. })
         )
     }
+}
+
+#[test]
+fn sign_in_cannot_delete_a_kept_secret() {
+    let mut scene = Scene::new();
+    let key = scene.sign_in(&[UserRole::Softwarebetreiber]);
+    let (owner, scenario) = (scene.market.provider.clone(), &mut scene.market.scenario);
+
+    let mut spec = crate::stored_data::unplaceable();
+    spec.requirements.stage = verbund_model::resource::Stage::Test;
+    let (organisation, customer, expect, emergency) = (name("b"), None, None, None);
+    let sealed = crate::secrets::sealed(scenario, 1, &["nord"]);
+    let (same_values, delegated) = (false, true);
+    let delete = |secret: &str| Command::DeleteSecret { workload: name("d"), name: name(secret) };
+    let seal = |secret: &str| Command::ApplySecret {
+        workload: name("d"),
+        name: name(secret),
+        sealed: sealed.clone(),
+        same_values,
+        delegated,
+    };
+
+    let apply =
+        Command::ApplyWorkload { name: name("d"), organisation, customer, spec, expect, emergency };
+    for command in [apply, seal("db"), seal("spare"), delete("spare")] {
+        scenario.federation.act(&key, command);
+    }
+    let claim = crate::stored_data::claim("data", verbund_model::resource::Usage::Kept);
+    let stored = crate::stored_data::report("c-nord", "d", &[claim]);
+    scenario.federation.act(&scenario.agent("c-nord"), stored);
+    scenario.federation.act(&key, Command::DeleteWorkload { name: name("d") });
+
+    let refusal = scenario.refused_everywhere(&key, delete("db")).to_string();
+    assert!(refusal.contains("needs a personal key"), "{refusal}");
+    scenario.federation.act(&owner, delete("db"));
 }
 
 pub fn with_one(market: Market) -> Market {

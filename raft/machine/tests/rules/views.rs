@@ -106,6 +106,10 @@ fn of_everything() -> Scenario {
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
     );
 
+    let claim = crate::stored_data::claim("data", verbund_model::resource::Usage::Copied);
+    let stored = crate::stored_data::report(&primary, "d", &[claim]);
+    scenario.federation.act(&scenario.agent(&primary), stored);
+
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
     scenario
         .federation

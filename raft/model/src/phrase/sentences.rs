@@ -564,6 +564,10 @@ sentences! {
     sign_ins_of_user() "the portal's number of sign-ins";
     sign_ins_of_organisation() "the organisation's number of sign-ins";
 
+    // Stored data.
+    stored_objects_of_cluster() "the cluster's number of stored objects";
+    stored_name() "1 to 253 printable ASCII characters without spaces and '/'";
+    kept_secret_needs_person(secret) "a sign-in cannot delete {secret}, which kept data may need; that needs a personal key";
     // Releases.
     hold_needs_parallel() "only a parallel workload can be held";
     no_cluster_to_hold(cluster) "there is no cluster {cluster}";
@@ -571,4 +575,8 @@ sentences! {
     release_needs_change(workload) "{workload} is in production, and has no open change that covers releases";
     release_in_freeze(workload, of, reason) "{workload} gets no releases during the freeze of {of} ({reason})";
     release_drops_freeze(workload, reason) "a sign-in cannot remove a coming freeze of {workload} ({reason}); add it to the document";
+    release_changes_field(field, workload) "a sign-in cannot change {field} of {workload}; that needs a personal key";
+    release_deletes_consent(workload, customer) "a sign-in cannot delete {workload}, which has the customer {customer}";
+    release_moves_copy(workload, cluster) "this release would move {workload} away from {cluster}; that needs a personal key";
+    consent_binds_customer(workload, customer) "the customer of {workload} cannot change while the consent of {customer} exists; the customer must withdraw it first";
 }

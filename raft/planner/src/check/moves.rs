@@ -128,10 +128,7 @@ impl Case<'_> {
             Some(Waiting::Fence { cluster }) => {
                 !self.placement.copies.iter().any(|copy| copy.cluster == *cluster)
             }
-            Some(Waiting::Person) => {
-                self.demand.failover == FailoverAuthority::Automatic
-                    && self.demand.data_wait.is_none()
-            }
+            Some(Waiting::Person) => self.is_automatic() && self.demand.data_wait.is_none(),
             Some(Waiting::Return { .. } | Waiting::Files) => self.demand.data_wait.is_none(),
             Some(Waiting::NotPlaceable | Waiting::Turn) => false,
             None | Some(Waiting::Window) => self.role(CopyRole::Active).next().is_none(),
@@ -235,7 +232,7 @@ impl Case<'_> {
         let accepted =
             self.placement.cause == Cause::Failover || copy.loss_accepted.as_ref() == Some(cluster);
         let handed_over = copy.handover.is_some_and(|handover| {
-            let may_lose = self.demand.failover == FailoverAuthority::Automatic;
+            let may_lose = self.is_automatic();
             handover.is_done == Some(true) && (handover.kind == HandoverKind::Planned || may_lose)
         });
         let has_copy = copy.standby.as_ref() == Some(cluster)
@@ -254,7 +251,7 @@ impl Case<'_> {
             self.placement.cause,
             Cause::Failover | Cause::Relocate | Cause::Failback | Cause::Drill | Cause::Applied
         );
-        if asked || self.demand.failover == FailoverAuthority::Automatic {
+        if asked || self.is_automatic() {
             return Ok(());
         }
 
@@ -268,10 +265,27 @@ impl Case<'_> {
         let elsewhere = self.old(&started.cluster).is_none_or(|old| old.role != CopyRole::Active);
         // A workload that waits for a place already has permission to continue.
         let let_go = before.waiting == Some(Waiting::NotPlaceable);
-        if elsewhere && (waited || (stopped_now.is_some() && !let_go)) {
+        let left_claims = before.target.is_none()
+            && before.copies.iter().any(|old| self.leaves_local_claims(old));
+        if elsewhere && (waited || ((stopped_now.is_some() || left_claims) && !let_go)) {
             return Err(Violation::Authority(started.cluster.clone()));
         }
         Ok(())
+    }
+
+    /// Returns true if the owner allows a failover without a person, and no claim would stay
+    /// behind.
+    fn is_automatic(&self) -> bool {
+        self.demand.failover == FailoverAuthority::Automatic
+            && self.inventory.local_claims(&self.placement.workload).is_none()
+    }
+
+    /// Returns true if a copy was active beside local claims, and no longer is.
+    fn leaves_local_claims(&self, old: &PlacedCopy) -> bool {
+        let local = self.inventory.local_claims(&self.placement.workload);
+        old.role == CopyRole::Active
+            && local.is_some_and(|clusters| clusters.contains(&old.cluster))
+            && !self.role(CopyRole::Active).any(|copy| copy.cluster == old.cluster)
     }
 
     /// Returns true if the copy was lost, and not merely at the wrong place.

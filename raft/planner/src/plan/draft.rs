@@ -91,7 +91,26 @@ impl<'g, 'a> Draft<'g, 'a> {
     }
 
     pub(super) fn moves_by_itself(&self) -> bool {
-        self.authority == Authority::Ignored || self.demand.failover == FailoverAuthority::Automatic
+        self.authority == Authority::Ignored
+            || (self.demand.failover == FailoverAuthority::Automatic
+                && self.workspace.inventory.local_claims(&self.demand.name).is_none())
+    }
+
+    /// Returns true if a rule or an exclusion has taken a copy away from its local claims in this
+    /// plan. Its successor would start empty, so the owner must decide.
+    pub(super) fn has_left_claims(&self) -> bool {
+        let Some(local) = self.workspace.inventory.local_claims(&self.demand.name) else {
+            return false;
+        };
+        let has_left = |old: &PlacedCopy| {
+            old.role == CopyRole::Active
+                && local.contains(&old.cluster)
+                && self.copy(&old.cluster).is_none_or(|copy| copy.role != CopyRole::Active)
+        };
+
+        !self.may_replace()
+            && self.request.cause != Cause::Applied
+            && self.before.is_some_and(|before| before.copies.iter().any(has_left))
     }
 
     /// Returns the cluster whose data counts, if the workload runs only where its data is.
@@ -230,7 +249,7 @@ impl<'g, 'a> Draft<'g, 'a> {
         self.workspace.reasons(&seek, cluster).is_none_or(|reasons| reasons.iter().any(matters))
     }
 
-    /// Returns a place for an active copy beside `others`. A standby comes before any other place.
+    /// Returns a place for an active copy beside `others`. Kept data comes first, then a standby.
     pub(super) fn find(
         &self,
         others: &[ClusterName],
@@ -248,7 +267,17 @@ impl<'g, 'a> Draft<'g, 'a> {
                 .best(&self.seek(CopyRole::Active, others, avoid))
                 .map(|(cluster, _)| cluster)
         };
-        standby.or_else(best).cloned()
+        let kept = self.places_with_kept_data().find(fits);
+        kept.or(standby).or_else(best).cloned()
+    }
+
+    /// Returns the clusters where a deleted workload of this name ran last and left data, unless
+    /// this one has already run.
+    fn places_with_kept_data(&self) -> impl Iterator<Item = &ClusterName> {
+        let is_new = self.before.is_none_or(|before| {
+            before.home.is_none() && before.copies.iter().all(|copy| copy.role == CopyRole::Standby)
+        });
+        self.workspace.inventory.last_places_with_data(&self.demand.name).filter(move |_| is_new)
     }
 
     /// Activates a copy, with a new epoch and under the open generation.

@@ -44,7 +44,7 @@ fn keep_or_move(
     let leased = is_leased(draft, serving);
     if draft.must_leave(serving) {
         draft.stop(serving);
-        if !leased && !draft.may_replace() {
+        if (!leased && !draft.may_replace()) || draft.has_left_claims() {
             draft.wait(Waiting::Person);
         }
         return Ok(());

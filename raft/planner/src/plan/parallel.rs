@@ -11,6 +11,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, wanted: usize) -> Result<(), Refu
     forget_removed(draft);
     let lost = !dead(draft).is_empty();
     stop_forbidden(draft);
+    let has_left_claims = draft.has_left_claims();
 
     if draft.is_asked() {
         move_on_request(draft)?;
@@ -20,7 +21,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, wanted: usize) -> Result<(), Refu
 
     let held =
         !draft.may_replace() && (draft.waited_for_person() || (lost && !draft.waited_for_place()));
-    replace_and_fill(draft, wanted, held);
+    replace_and_fill(draft, wanted, held || has_left_claims);
 
     // Surplus copies stop before others move, because they need no other place.
     stop_surplus(draft, wanted);

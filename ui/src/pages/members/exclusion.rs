@@ -23,7 +23,9 @@ use verbund_operations::members::directive::proposed::propose_once;
 use verbund_operations::members::directive::sealed::Readers;
 use verbund_operations::members::directive::signing::{self, Obstacle, Preview, Received};
 use verbund_operations::members::directive::{self, submit};
-use verbund_operations::members::exclusion::{self, Customers, Request, Sharing, StillKnown};
+use verbund_operations::members::exclusion::{
+    self, Customers, Delivery, Request, Sharing, StillKnown,
+};
 use verbund_operations::members::member::Member;
 use verbund_operations::status::{Waiting, issues_of_placings};
 use verbund_texts::{local, t};
@@ -39,6 +41,9 @@ use crate::server::input::Input;
 
 /// The field with which the user agrees that the site to be excluded is asked.
 const ASK_TARGET: &str = "ask-target";
+
+/// The field of a form that has told the user that the signature takes effect at once.
+const LAST: &str = "last";
 
 /// Returns the page with the form that prepares an exclusion.
 pub async fn begin(ui: &WebUi, input: &Input) -> Page {
@@ -312,8 +317,13 @@ async fn to_sign(
     } else if signed.signatures.iter().any(|signature| signature.key == ui.key) {
         next.push(Block::Text(t!("page-signed-file", missing = need.saturating_sub(have))));
     } else {
-        let (action, button) = ("/exclusion/sign".to_owned(), t!("page-sign"));
+        let (action, mut button) = ("/exclusion/sign".to_owned(), t!("page-sign"));
         let mut fields = carried();
+        if need == 1 && directive.order.recovery().is_none() {
+            next.push(Block::Text(t!("page-yours-is-last")));
+            fields.push(Field::Hidden(LAST, "yes".to_owned()));
+            button = t!("page-sign-and-exclude");
+        }
         // The first signer decides how the other coordinators get the directive.
         if have == 0 && need > 1 {
             let readers = Readers::read(&ui.live, &*coordinators::federation(ui)?).await?;
@@ -352,23 +362,30 @@ fn stays(owner: &OrgName, reason: &str) -> Block {
     Block::Alert { tone: Tone::Info, title, lines: vec![instead] }
 }
 
-/// Signs a directive. The first signature also proposes it to the other coordinators, sealed unless
-/// the form says otherwise. If it is not proposed, the page explains how to pass the file on.
+/// Signs a directive. If the first signature is enough, submits it. Otherwise the first signature
+/// proposes it to the other coordinators, sealed unless the form says otherwise. If neither
+/// succeeds, the page explains how to continue with the file.
 pub async fn sign(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
     form.sure()?;
     let federation = coordinators::federation(ui)?;
     let preview = signing::preview(&ui.client, received(ui, form)?).await;
     // A directive that has a signature is passed on as a file.
-    let mut audience = None;
+    let mut delivery = Delivery::File;
     if preview.signed.signatures.is_empty() {
         let sharing = Sharing::of(form.has("file-only"), form.has("unsealed"));
-        audience = exclusion::delivery(&ui.live, &federation, ui.key, sharing).await?.audience();
+        delivery = exclusion::delivery(&ui.live, &federation, ui.key, sharing).await?;
     }
 
     let signed = signing::sign(&ui.client, &preview).await?;
     let mut page = reason_page(&preview.directive);
     page.lead.push(Block::alert(Tone::Good, t!("page-has-signed-now")));
-    if let Some(audience) = audience {
+    if matches!(delivery, Delivery::Submit) && form.has(LAST) {
+        match enforce(ui, &Received::new(signed.clone(), &ui.client, &ui.context)?).await {
+            Ok(path) => return Ok(Done::Redirect(path)),
+            Err(failure) => page.lead.push(Block::alert(Tone::Bad, failure.problem().to_owned())),
+        }
+    }
+    if let Some(audience) = delivery.audience() {
         match propose_once(&ui.client, &federation, &signed, audience).await {
             Ok(proposal) => return Ok(Done::Redirect(path("/proposals", &proposal.to_string()))),
             Err(failure) => {
@@ -499,7 +516,12 @@ pub async fn report(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
 /// Submits a directive that has all its signatures.
 pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     form.sure()?;
-    let submission = submit::submit(&ui.client, &received(ui, form)?, &[], &say).await?;
+    enforce(ui, &received(ui, form)?).await
+}
+
+/// Submits a directive to all sites. Returns the path of the page with the receipts.
+async fn enforce(ui: &WebUi, received: &Received) -> Result<String, Failure> {
+    let submission = submit::submit(&ui.client, received, &[], &say).await?;
     ui.live.hurry();
     Ok(format!("/directives/{}", submission.hash))
 }

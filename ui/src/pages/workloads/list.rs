@@ -3,13 +3,14 @@
 use verbund_client::failure::Failure;
 use verbund_model::resource::{Cluster, CopyRole, PlacedCopy};
 use verbund_model::view::Kind;
+use verbund_operations::workloads::kept::Stored;
 use verbund_texts::{listed, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Table};
 use crate::parts::health::{self, Assessed, Health};
 use crate::parts::shop::Shop;
-use crate::parts::{path, search, section};
+use crate::parts::{kept, path, search, section};
 use crate::server::input::Input;
 
 pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
@@ -22,13 +23,13 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
     let (is_first, wanted) = (all.is_empty(), input.get("q").to_lowercase());
     all.retain(|one| fits(&shop, one, input, &wanted));
 
-    let mut others = form_urlencoded::Serializer::new(String::new());
-    others.extend_pairs(
-        input
-            .pairs()
-            .filter(|(name, value)| !["state", "skip"].contains(name) && !value.is_empty()),
-    );
-    let others = others.finish();
+    let others = form_urlencoded::Serializer::new(String::new())
+        .extend_pairs(
+            input
+                .pairs()
+                .filter(|(name, value)| !["state", "skip"].contains(name) && !value.is_empty()),
+        )
+        .finish();
     let counts = health::counts(
         &all,
         &format!("/workloads?{others}{}", if others.is_empty() { "" } else { "&" }),
@@ -62,7 +63,11 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
     ));
     let action = shop.me.runs_workloads_of().map(|_| Cell::link(t!("page-new-workload"), "/new"));
     let lead = vec![Block::Links(counts), filters(ui, input)];
-    let sections = vec![section("list", caption, blocks.collect())];
+    let mut sections = vec![section("list", caption, blocks.collect())];
+    // Visitors see only the workloads that their sign-in names.
+    if !shop.me.is_visitor {
+        sections.extend(kept::show(&Stored::read(&ui.live).await.kept_data));
+    }
     Ok(Some(Page {
         title: t!("page-workloads"),
         head: Head { action, ..Head::default() },

@@ -12,6 +12,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::Kind;
 use verbund_operations::resource::deletion;
+use verbund_operations::workloads::kept::{KeptData, LocalClaims, rows_of};
 use verbund_operations::workloads::{placing, unconfirmed, volumes, why};
 use verbund_texts::{listed, local_of, t};
 
@@ -23,7 +24,7 @@ use crate::parts::shop::Shop;
 use crate::parts::sites::silences;
 use crate::parts::workloads::runs;
 use crate::parts::{
-    documents, exceptions, heading, path, reviews, section, standby, terms, timeline,
+    documents, exceptions, heading, kept, path, reviews, section, standby, terms, timeline,
 };
 use crate::server::input::Input;
 
@@ -53,9 +54,17 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     });
     sections.push(history(ui, name));
 
+    let reported = rows_of(&ui.live, &workload.name).await;
+    let kept_data: Vec<KeptData> = reported.iter().filter_map(|row| KeptData::of(row)).collect();
+    sections.extend(kept::show(&kept_data));
+
     let note = volumes::note(&workload);
     let mut about = vec![terms::of_workload(&workload, placement.as_ref())];
     about.extend((!note.is_empty()).then(|| Block::Text(note.trim().to_owned())));
+    let local = reported
+        .iter()
+        .filter_map(|row| LocalClaims::of(row, placement.as_ref()?, workload.spec.failover));
+    about.extend(local.map(|claims| Block::Text(claims.text())));
     let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/workloads", name))];
     if is_mine {
         links.push(Cell::link(t!("page-change-this"), documents::editing(Kind::Workload, name)));
@@ -136,7 +145,7 @@ async fn head(
         action: buttons.next(),
         more: buttons.collect(),
         tabs: vec![
-            (t!("page-overview"), &["runs", "timeline", "ways"]),
+            (t!("page-overview"), &["runs", "timeline", "ways", "kept"]),
             (t!("column-standby"), &["standby"]),
             (t!("page-placement"), &["why"]),
             (t!("page-order-history"), &["history"]),
@@ -284,7 +293,7 @@ fn history(ui: &WebUi, name: &str) -> Section {
 pub async fn delete(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
 
-    let preview = deletion::preview(&ui.client, Kind::Workload, name).await?;
+    let preview = deletion::preview(&ui.client, Kind::Workload, name, &[]).await?;
     let accepted = deletion::submit(&ui.client, &preview, None, &[]).await?;
     ui.results.tell_outcome(&t!("about-delete", what = name), &accepted);
     Ok("/workloads".to_owned())

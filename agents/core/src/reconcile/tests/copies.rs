@@ -105,6 +105,12 @@ fn seal(copy: &mut DesiredCopy, name: &str, from: &str, content: &Content) {
     wanted.opened = wanted.opened.iter().cloned().chain([opened]).collect();
 }
 
+/// Lets the log know that the standby has had a complete pass.
+fn copy_once(copy: &mut DesiredCopy, trouble: Option<FileTrouble>) {
+    let files = Files { complete_until: Some(1), trouble, ..Files::default() };
+    log(copy).clusters.insert(cluster("alpha"), files);
+}
+
 fn handover(kind: HandoverKind, is_done: Option<bool>) -> Option<Handover> {
     Some(Handover { kind, began: 0, ends: 1, is_done })
 }
@@ -326,6 +332,7 @@ fn secret_of_the_source_replaces_the_local_one_until_the_application_starts() {
         let key = copied::key(&copy, "db-app");
         toy.objects.insert(key.clone(), secret("local"));
         seal(&mut copy, "db-app", "beta", &Content::of(&secret("source")));
+        copy_once(&mut copy, None);
 
         settle(&mut toy, &copy, HELD);
         let live = &toy.objects[&key];
@@ -338,6 +345,21 @@ fn secret_of_the_source_replaces_the_local_one_until_the_application_starts() {
         settle(&mut toy, &copy, HELD);
         let kept = if role == DesiredRole::Active { "renewed" } else { "source" };
         assert_eq!(toy.objects[&key]["data"], secret(kept)["data"]);
+    }
+}
+
+#[test]
+fn standby_keeps_its_secret_until_its_volumes_follow() {
+    let (mut toy, mut standby) = (Toy::default(), with_claim(DesiredRole::Standby, 0));
+    let key = copied::key(&standby, "db-app");
+    toy.objects.insert(key.clone(), secret("local"));
+    seal(&mut standby, "db-app", "beta", &Content::of(&secret("source")));
+    settle(&mut toy, &standby, LOST);
+
+    for (trouble, password) in [(Some(FileTrouble::OtherVolume), "local"), (None, "source")] {
+        copy_once(&mut standby, trouble);
+        settle(&mut toy, &standby, LOST);
+        assert_eq!(toy.objects[&key]["data"], secret(password)["data"]);
     }
 }
 
@@ -403,6 +425,7 @@ fn secret_that_cannot_be_changed_is_replaced() {
     local["immutable"] = true.into();
     toy.objects.insert(key.clone(), local);
     seal(&mut standby, "db-app", "beta", &Content::of(&secret("source")));
+    copy_once(&mut standby, None);
 
     let actions = round(&mut toy, &standby, LOST);
     let Act::Apply { object: labelled } = &actions[0].act else { panic!("{actions:?}") };

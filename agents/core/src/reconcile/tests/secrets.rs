@@ -141,7 +141,7 @@ fn changed_type_recreates_the_secret() {
         &ClusterFixture::new().context(),
     );
     assert!(actions.iter().any(
-        |action| matches!(&action.act, Act::Prune { objects } if objects[0].name == "web-tls")
+        |action| matches!(&action.act, Act::Prune { objects } if objects[0].key().name == "web-tls")
     ));
     settled(&mut toy, &tls);
     assert_eq!(live(&toy, "Secret", "web-tls").unwrap()["type"], "kubernetes.io/tls");

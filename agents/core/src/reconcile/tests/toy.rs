@@ -29,7 +29,7 @@ impl Toy {
             }
             Act::Apply { object } | Act::MarkStopped { object } => self.apply(object),
             Act::Prune { objects } => {
-                for key in objects {
+                for key in objects.iter().map(Deletion::key) {
                     self.objects.remove(key);
                     if key.kind.kind == "Namespace" {
                         self.objects
@@ -171,12 +171,15 @@ impl Toy {
         let namespace =
             self.objects.iter().find(|(key, _)| key.kind.kind == "Namespace").map(observed);
         let objects = self.objects.iter().filter(|(key, _)| key.kind.kind != "Namespace");
+        let claims =
+            self.objects.iter().filter(|(key, _)| key.kind.kind == "PersistentVolumeClaim");
         ObservedCopy {
             namespace: namespace.map_or(NamespaceState::Absent, NamespaceState::Ours),
             objects: objects.map(|one| (one.0.clone(), observed(one))).collect(),
             pods: self.pods.values().cloned().collect(),
             foreign: BTreeMap::new(),
             unread: BTreeMap::new(),
+            claims: Some(claims.map(|(_, body)| Arc::new(body.clone())).collect()),
         }
     }
 }

@@ -1,9 +1,9 @@
-//! Volumes and other data stay when a copy moves away, and go when its workload is deleted.
+//! Volumes and other data stay when a copy moves away, and when its workload is deleted.
 
 use super::*;
 
 #[test]
-fn volumes_stay_after_a_move_but_not_after_deletion() {
+fn volumes_stay_after_a_move_and_after_deletion() {
     let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
     let bodies: Vec<_> = bodies().into_iter().chain([claim]).collect();
 
@@ -24,7 +24,7 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
 
         if deleted {
             settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Gone { deleted }, 1, &[]), HELD);
-            assert!(toy.objects.is_empty());
+            assert!(toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim"));
         } else {
             // If the copy returns, it finds its volumes.
             settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 2, &bodies), HELD);
@@ -46,13 +46,17 @@ fn after_gone(last: u64, deleted: bool) -> Toy {
 }
 
 #[test]
-fn deletion_of_an_earlier_workload_keeps_the_volumes() {
-    let has_volume =
-        |toy: Toy| toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim");
+fn deletion_of_an_earlier_workload_keeps_the_namespace() {
+    let has_namespace = |last| {
+        let mut toy = Toy::default();
+        settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 2, &bodies()), HELD);
+        settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Gone { deleted: true }, last, &[]), HELD);
+        toy.namespace().is_some()
+    };
 
-    assert!(has_volume(after_gone(1, true)));
-    assert!(!has_volume(after_gone(2, true)));
-    assert!(!has_volume(after_gone(0, true)), "an earlier daemon does not send the epoch");
+    assert!(has_namespace(1));
+    assert!(!has_namespace(2));
+    assert!(!has_namespace(0), "an earlier daemon does not send the epoch");
 }
 
 #[test]
@@ -92,8 +96,15 @@ fn objects_that_may_own_data_stay_after_a_move() {
     for left in [DesiredRole::Gone { deleted: false }, DesiredRole::Standby] {
         let mut toy = Toy::default();
         for (role, epoch) in [(DesiredRole::Active, 1), (left, 1)] {
-            let bodies = if role == DesiredRole::Active { &all[..] } else { &[] };
+            let bodies = if role == DesiredRole::Active { &all[..] } else { &all[4..] };
             let copy = copy(PARALLEL, role, epoch, bodies);
+            // An agent of an earlier release applied the policy as it was written.
+            for (_, live) in
+                toy.objects.iter_mut().filter(|(key, _)| key.kind.kind == "StatefulSet")
+            {
+                live["spec"] = all[0]["spec"].clone();
+            }
+
             for _ in 0..8 {
                 for action in
                     reconcile(&copy.workload, Some(&copy), &toy.observe(), LOST, &fixture.context())

@@ -55,6 +55,8 @@ pub fn copy(
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
         release: None,
+        stored: None,
+        excluded: None,
         database: None,
         data: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },

@@ -11,6 +11,7 @@ use std::path::{Component, Path, PathBuf};
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use verbund_agent_core::manifest;
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, Requirements};
 use verbund_texts::t;
@@ -107,7 +108,8 @@ impl Chart {
         };
         let rendered = || {
             let text = helm.run(desk.path(), &arguments).map_err(with_names)?;
-            apply::parse(&self.path, &text).map_err(|error| error.to_string())
+            let all = apply::parse(&self.path, &text).map_err(|error| error.to_string())?;
+            Ok::<Vec<Value>, String>(all.into_iter().flat_map(manifest::unfold).collect())
         };
         let (objects, again) = (rendered()?, rendered()?);
         let volatile: Vec<Volatile> =

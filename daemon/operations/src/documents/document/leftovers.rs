@@ -194,7 +194,7 @@ fn texts(object: &Value) -> Vec<(Vec<&str>, String)> {
     all
 }
 
-fn is_secret(object: &Value) -> bool {
+pub fn is_secret(object: &Value) -> bool {
     object["apiVersion"] == "v1" && object["kind"] == "Secret"
 }
 

@@ -15,7 +15,7 @@ use verbund_client::{Client, SiteEndpoint};
 use verbund_identity::Directive;
 use verbund_identity::directive::to_file;
 use verbund_model::{Hash, NodeId, SiteName};
-use verbund_texts::t;
+use verbund_texts::{local, t};
 
 use super::signing::Received;
 
@@ -75,6 +75,11 @@ pub async fn submit(
     let mut endpoints = client.endpoints();
     if !sites.is_empty() {
         let names = join_all(endpoints.iter().map(site_of)).await;
+        for site in sites.iter().filter(|site| !names.iter().flatten().any(|name| name == *site)) {
+            let reason = t!("directive-unknown-site");
+            tell(&t!("directive-not-taken", site = site.as_str(), reason = reason));
+        }
+
         let mut names = names.into_iter();
         endpoints.retain(|_| names.next().flatten().is_some_and(|name| sites.contains(&name)));
     }
@@ -127,15 +132,24 @@ async fn hand_in(
     };
     let mut handed: FuturesUnordered<_> = (0..endpoints.len()).map(hand).collect();
 
-    let mut last = None;
+    let (sent, mut last, mut told_excluded) = (verbund_client::now(), None, false);
     while let Some((at, result, leaves)) = handed.next().await {
         let name = endpoints[at].name();
         match result {
-            Ok(Ok(_)) if leaves => drop(progress.handed_in.insert(name, "taken".to_owned())),
-            Ok(Ok(view)) => {
-                tell(&t!("directive-taken", site = name.as_str(), ms = millis(begun)));
+            Ok(Ok(_)) if leaves => {
                 progress.handed_in.insert(name, "taken".to_owned());
-                note(&view, begun, progress, tell);
+                told_excluded = true;
+            }
+            Ok(Ok(view)) => {
+                // The time alone would not do, because the site has another clock.
+                if view.recorded && view.heard < sent {
+                    tell(&t!("directive-in-force-already", since = local(view.heard)));
+                    note(&view, begun, progress, &|_| {});
+                } else {
+                    tell(&t!("directive-taken", site = name.as_str(), ms = millis(begun)));
+                    note(&view, begun, progress, tell);
+                }
+                progress.handed_in.insert(name, "taken".to_owned());
                 progress.directive = Some(view);
                 let farewell = async { while handed.next().await.is_some() {} };
                 if !excluded.is_empty() {
@@ -158,6 +172,9 @@ async fn hand_in(
 
     Err(match last {
         Some(error) => error.failure(t!("directive-handing-in")),
+        None if told_excluded => {
+            Failure::new(t!("directive-only-excluded")).remedy(t!("directive-only-excluded-remedy"))
+        }
         None => Failure::new(t!("directive-nowhere")).remedy(t!("client-unreachable-remedy")),
     })
 }

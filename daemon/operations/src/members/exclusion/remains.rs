@@ -124,7 +124,7 @@ impl Unchanged {
 /// the findings are fixed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StillKnown {
-    /// Secrets whose values they could open.
+    /// Secrets whose values they could open, except those of deleted workloads.
     pub secrets: BTreeSet<(WorkloadName, SecretName)>,
     /// Findings about others whose details they can open.
     pub findings: BTreeSet<FindingName>,
@@ -133,10 +133,13 @@ pub struct StillKnown {
 impl StillKnown {
     /// Reads what these sites know now.
     pub async fn read(lists: &impl Lists, excluded: &BTreeSet<SiteName>) -> Result<Self, Failure> {
-        let (secrets, findings) = tokio::try_join!(
+        let (workloads, secrets, findings) = tokio::try_join!(
+            lists.parts(Kind::Workload, &["organisation"]),
             lists.all_typed::<SealedSecret>(Kind::Secret),
             lists.all_typed::<ReportedFinding>(Kind::Finding)
         )?;
+        let workloads: BTreeSet<&str> =
+            workloads.iter().map(|one| one.metadata.name.as_str()).collect();
         let is_open = |finding: &&Arc<ReportedFinding>| {
             let mut recipients = finding.sealed.iter().flat_map(|sealed| sealed.recipients.keys());
             !excluded.contains(&finding.site) && recipients.any(|site| excluded.contains(site))
@@ -145,6 +148,7 @@ impl StillKnown {
             secrets: secrets
                 .iter()
                 .filter(|secret| !secret.exposed.is_disjoint(excluded))
+                .filter(|secret| workloads.contains(secret.workload.as_str()))
                 .map(|secret| (secret.workload.clone(), secret.name.clone()))
                 .collect(),
             findings: findings.iter().filter(is_open).map(|finding| finding.name.clone()).collect(),

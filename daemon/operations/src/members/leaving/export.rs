@@ -15,8 +15,9 @@ use super::Leaver;
 /// is replaced.
 pub(super) async fn write(client: &Client, leaver: &Leaver, out: &Path) -> Result<usize, Failure> {
     let mut resources: Vec<Resource> = Vec::new();
-    // Absences, measurements and sign-ins last only minutes, and older daemons do not know them.
-    let passing = [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn];
+    // Absences, reports of agents and sign-ins soon change, and older daemons do not know them.
+    let passing =
+        [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::StoredData];
     for kind in Kind::ALL.iter().filter(|kind| !passing.contains(kind)) {
         let all = client.list(*kind).await?.value;
         resources.extend(all.into_iter().filter(|resource| belongs(resource, leaver)));

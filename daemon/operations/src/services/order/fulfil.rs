@@ -27,6 +27,7 @@ use super::request::{Artifact, OrderRequest};
 use super::sealed::{Access, Place};
 use super::transfer::{Parcel, add_images, is_within, pull_logins};
 use super::{Due, Found, step_word};
+use crate::action::{Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::services::catalogue;
 use crate::workloads::secret::recipients;
@@ -288,8 +289,17 @@ impl Provider<'_> {
                 return Ok(Progress::Waits(String::new()));
             }
         }
-        if let Some(reason) = self.start(&order.name, &document, &secrets).await? {
-            return Ok(Progress::Waits(reason));
+
+        // A new service has no data yet.
+        let accepted = Vec::from_iter(is_new.then_some(Loss::EmptyVolumes));
+        match self.start(&order.name, &document, &secrets, &accepted).await {
+            Ok(None) => {}
+            Ok(Some(reason)) => return Ok(Progress::Waits(reason)),
+            Err(SubmitError::Failed(failure)) => return Err(failure),
+            Err(SubmitError::NotAccepted(missing)) => {
+                (self.tell)(&format!("{}: {}", order.name, missing.text()));
+                return self.decline(found, t!("order-would-start-empty")).await;
+            }
         }
         if access != early {
             set_access(self.client, found, &access).await?;

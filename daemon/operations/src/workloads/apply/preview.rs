@@ -1,9 +1,12 @@
 //! Applies documents for a user. [`preview`] finds the workloads that would start without the
 //! content of their volumes, and [`submit`] sends the changes once the user has accepted that.
 
+use futures::{StreamExt as _, TryStreamExt as _};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_machine::{RELEASES, check_lent_stage};
+use verbund_machine::format::LISTED_RELEASES;
+use verbund_machine::{RELEASES, check_lent_fields, check_lent_stage};
+use verbund_model::Hash;
 use verbund_model::resource::Workload;
 use verbund_model::view::Kind;
 use verbund_texts::{listed, t};
@@ -14,7 +17,10 @@ use crate::cache::lists::Lists as _;
 use crate::documents::document::{Described, fixed};
 use crate::workloads::prepare::ready;
 use crate::workloads::rollout;
-use crate::workloads::volumes::{self, MissingVolumes};
+use crate::workloads::volumes::{Applying, MissingVolumes};
+
+/// The number of workloads whose volumes are checked at the same time.
+const AT_ONCE: usize = 8;
 
 /// Documents that were checked against the state.
 pub struct Preview<'a> {
@@ -23,11 +29,21 @@ pub struct Preview<'a> {
     pub risks: Vec<MissingVolumes>,
     /// Translated warnings.
     pub notes: Vec<String>,
+    /// The hashes of the plans that were checked.
+    plans: Vec<Hash>,
 }
 
 impl Preview<'_> {
     pub const fn requested(&self) -> &RequestedChanges {
         &self.requested
+    }
+
+    /// Lets the log refuse any other plan than the one that was checked. Only for a single
+    /// document, because each change can alter the plans of the others.
+    pub(crate) fn bind_plan(&mut self) {
+        if let ([plan], [_]) = (&self.plans[..], &self.requested.prepared[..]) {
+            self.how.plan = Some(*plan);
+        }
     }
 }
 
@@ -56,15 +72,19 @@ pub async fn preview<'a>(
         notes.extend(check_release(client, described, &how).await?);
     }
 
-    // A plan can fail where the documents succeed together, so none is made without need.
-    let mut risks = Vec::new();
-    if !accepted.contains(&Loss::EmptyVolumes) {
-        for described in requested.workloads() {
-            risks.extend(volumes::applied(client, described, &how.secrets).await?);
-        }
-    }
+    let may_start_empty = accepted.contains(&Loss::EmptyVolumes);
+    let each: Vec<_> = (requested.workloads())
+        .map(|described| Applying::read(client, described, &how.secrets, may_start_empty))
+        .collect();
+    let all: Vec<Applying> = futures::stream::iter(each).buffered(AT_ONCE).try_collect().await?;
 
-    Ok(Preview { requested, how, risks, notes })
+    let (mut risks, mut plans) = (Vec::new(), Vec::new());
+    for one in all {
+        risks.extend(one.missing);
+        notes.extend(one.notes);
+        plans.extend(one.plan);
+    }
+    Ok(Preview { requested, how, risks, notes, plans })
 }
 
 /// Finds the reasons for which a release would stop after its first change. Returns a warning if an
@@ -89,6 +109,7 @@ async fn check_release(
     if client.is_signed_in() {
         let now = client.named::<Workload>(Kind::Workload, name.as_str()).await?;
         check_stage(client, now.as_deref(), Some(workload))?;
+        check_fields(client, described, how).await?;
     }
     if how.pace.is_none() && !is_held {
         return Ok(None);
@@ -112,6 +133,21 @@ pub fn check_stage(
 ) -> Result<(), Failure> {
     let refusal = check_lent_stage(old, new).err().filter(|_| client.is_signed_in());
     refusal.map_or(Ok(()), |refusal| Err(client.refused(&t!("about-release"), &refusal)))
+}
+
+/// Fails if a sign-in would change a field that is not on its list. The federation refuses that,
+/// too, but only after it has accepted the release's Secrets.
+async fn check_fields(
+    client: &Client,
+    described: &Described,
+    how: &How<'_>,
+) -> Result<(), Failure> {
+    let ready = ready(client, described, &how.secrets).await?;
+    let Some(now) = &ready.now else { return Ok(()) };
+
+    let format = if client.has_format(LISTED_RELEASES).await? { LISTED_RELEASES } else { RELEASES };
+    check_lent_fields(now, Some(&ready.workload), format)
+        .map_err(|refusal| client.refused(&t!("about-release"), &refusal))
 }
 
 /// Submits the changes, and returns the result of each document. Fails before the first change if a

@@ -14,7 +14,7 @@ use crate::documents::document::{Origin, kustomize};
 use crate::documents::yaml::{self, Retyped};
 
 /// Extensions of documents in folders, as for `kubectl`.
-const ENDS: [&str; 3] = ["yaml", "yml", "json"];
+pub(super) const ENDS: [&str; 3] = ["yaml", "yml", "json"];
 
 /// A document and the file that it comes from.
 pub struct FileDocument {

@@ -1,10 +1,10 @@
-//! `delete data`: deletes the data that a workload left on a cluster, the database or the files of a
-//! standby that cannot follow, or kept files. [`preview`] says what is lost, and [`submit`] has the
-//! agent delete it.
+//! `delete data`: deletes the data that a workload left on a cluster, objects that have left its
+//! manifests, the database or the files of a standby that cannot follow, or kept files. [`preview`]
+//! says what is lost, and [`submit`] has the agent delete it.
 
 use std::time::Duration;
 
-use verbund_agent_core::{Clearing, Question, WorkloadData};
+use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_model::resource::{
@@ -15,7 +15,7 @@ use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_texts::t;
 
 use super::files::discarded;
-use super::{at, left, named, taken};
+use super::{at, is_kept, left, named, taken};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::members::former::Former;
@@ -25,6 +25,8 @@ use crate::workloads::{database, placing, query, unconfirmed};
 /// How often to check whether the data is gone.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const MAX_POLLS: u32 = 60;
+/// The names of an order are part of its URL.
+const MAX_NAMES: usize = 16;
 
 /// What would be deleted.
 pub struct Preview {
@@ -44,6 +46,12 @@ pub enum Risk {
         workload: WorkloadName,
         cluster: ClusterName,
         data: WorkloadData,
+    },
+    /// Objects that have left the manifests are deleted. The copy continues.
+    KeptObjects {
+        workload: WorkloadName,
+        cluster: ClusterName,
+        objects: Vec<DataObject>,
     },
     /// The database of the standby is deleted.
     StandbyDatabase {
@@ -70,6 +78,11 @@ impl action::Risk for Risk {
     fn text(&self) -> String {
         match self {
             Self::Leftover { workload, cluster, data } => leftover(workload, cluster, data),
+            Self::KeptObjects { workload, cluster, objects } => {
+                let heading =
+                    t!("clear-objects", workload = workload.as_str(), cluster = cluster.as_str());
+                objects.iter().fold(heading, |text, object| format!("{text}\n  {}", named(object)))
+            }
             Self::StandbyDatabase { workload, cluster } => {
                 t!("clear-standby", workload = workload.as_str(), cluster = cluster.as_str())
             }
@@ -114,16 +127,27 @@ pub async fn preview(
         return Err(still_stopping(workload, stopping));
     }
     let role = placed.map(|copy| copy.role);
+    let epoch = placement.as_ref().map_or(0, |placement| placement.epoch);
+    let clearing = Clearing::of_everything(workload.clone(), cluster.clone(), epoch);
+
+    // At a standby, the same command gives up its database or its files.
+    if role == Some(CopyRole::Active) && !kept_files {
+        let data =
+            at(client, workload, cluster).await.map_err(|reason| unknown(cluster, reason))?;
+        if let Some(kept) = data.and_then(|data| Preview::of_kept_objects(clearing.clone(), data)) {
+            return Ok(Some(kept));
+        }
+    }
 
     let known = copy.and_then(|copy| copy.clusters.get(cluster).copied());
     let files = discarded(role, known.unwrap_or_default(), kept_files)
         .map_err(|obstacle| obstacle.failure(workload, cluster))?;
-    let is_kept =
+    let has_kept_rows =
         replication.as_ref().is_some_and(|all| all.copies.get(cluster).is_some_and(|one| one.kept));
 
     let clears = match role {
         None => files.is_none() || !has_left(client, cluster).await?,
-        Some(role) => !needs_data(role, replication.as_ref()) && (is_kept || !kept_files),
+        Some(role) => !needs_data(role, replication.as_ref()) && (has_kept_rows || !kept_files),
     };
     if let Some(role) = role.filter(|_| !clears && files.is_none() && !kept_files) {
         let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
@@ -137,18 +161,49 @@ pub async fn preview(
         return Ok(None);
     }
 
-    let epoch = placement.map_or(0, |placement| placement.epoch);
-    let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
     // The log must also forget the age of a copy that is deleted.
     let files = files.or(known.filter(|_| role.is_none()).map(|_| Discarded::Everything));
 
     let mut preview =
         Preview { clearing, data, files, has_copy: role.is_some(), risks: Vec::new() };
-    preview.risks = preview.find_risks(is_kept, known.unwrap_or_default());
+    preview.risks = preview.find_risks(has_kept_rows, known.unwrap_or_default());
     Ok(Some(preview))
 }
 
 impl Preview {
+    /// Returns the deletion of the objects that a copy no longer uses, if there are any.
+    pub(super) fn of_kept_objects(mut clearing: Clearing, mut data: WorkloadData) -> Option<Self> {
+        data.objects.retain(is_kept);
+        // The agent deletes Secrets by itself, once no data needs them.
+        let named = data.objects.iter().filter(|object| object.kind != "Secret");
+        clearing.objects = named.map(name_of).collect();
+
+        let Clearing { workload, cluster, .. } = clearing.clone();
+        let risks = vec![Risk::KeptObjects { workload, cluster, objects: data.objects.clone() }];
+        let preview = Self { clearing, data: Some(data), files: None, has_copy: true, risks };
+        // Without names, the order would be for everything.
+        (!preview.objects().is_empty()).then_some(preview)
+    }
+
+    pub const fn cluster(&self) -> &ClusterName {
+        &self.clearing.cluster
+    }
+
+    /// Returns the objects that the order names. Empty if it is for everything, or for the data of a
+    /// standby.
+    pub fn objects(&self) -> &[String] {
+        &self.clearing.objects
+    }
+
+    fn orders(&self) -> Vec<Clearing> {
+        if self.objects().is_empty() {
+            return self.data.iter().map(|_| self.clearing.clone()).collect();
+        }
+        let part =
+            |objects: &[String]| Clearing { objects: objects.to_vec(), ..self.clearing.clone() };
+        self.objects().chunks(MAX_NAMES).map(part).collect()
+    }
+
     fn find_risks(&self, has_kept_rows: bool, files: Files) -> Vec<Risk> {
         let Clearing { workload, cluster, .. } = self.clearing.clone();
         let mut risks = Vec::new();
@@ -185,9 +240,8 @@ pub async fn submit(
     action::check(&preview.risks, accepted)?;
     let Clearing { workload, cluster, .. } = preview.clearing.clone();
 
-    if preview.data.is_some() {
-        let question = Question::Clear(preview.clearing.clone());
-        let answers = query::ask(client, &question, Some(&cluster)).await?;
+    for order in preview.orders() {
+        let answers = query::ask(client, &Question::Clear(order), Some(&cluster)).await?;
         taken(answers).map_err(|reason| unknown(&cluster, reason))?;
     }
     if let Some(what) = preview.files {
@@ -236,6 +290,12 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
     }
 
     let Clearing { workload, cluster, .. } = &preview.clearing;
+    if !preview.objects().is_empty() {
+        let is_named = |object: &DataObject| preview.objects().contains(&name_of(object));
+        let found = at(client, workload, cluster).await;
+        return found.is_ok_and(|data| !data.iter().flat_map(|data| &data.objects).any(is_named));
+    }
+
     let has_failed = |copy: &PlacedCopy| {
         copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. })
     };
@@ -247,6 +307,10 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
         return true;
     }
     at(client, workload, cluster).await == Ok(None)
+}
+
+fn name_of(object: &DataObject) -> String {
+    Clearing::name_of(&object.kind, &object.name)
 }
 
 fn still_stopping(workload: &WorkloadName, copy: &PlacedCopy) -> Failure {

@@ -19,7 +19,6 @@ use super::{
 use crate::workloads::cluster::cordon;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, Origin, each_state, settled};
-use crate::workloads::volumes::MissingVolumes;
 
 /// How often a copy is planned. It may be moving at first, and then still be there in another role.
 const ATTEMPTS: usize = 3;
@@ -192,7 +191,7 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         let turn = self.turn.lock().await;
 
         let dry = self.client.plan_move(name, Move::Failback, None).await?.value;
-        copy.without = MissingVolumes::read(self.client, placed, &dry.plan.placement).await;
+        copy.check_volumes(self.client, placed, &dry).await;
         let emergency = self.agreed.urgent(&dry);
         copy.stays = match dry.closed {
             Some(refusal) if emergency.is_none() => Some(Obstacle::NotNow { refusal }),

@@ -6,18 +6,14 @@ mod tests;
 use std::collections::BTreeSet;
 
 use serde_json::Value;
+use verbund_agent_core::claims::databases;
 use verbund_agent_core::files::volumes::{self, Unusable};
 use verbund_agent_core::manifest::Manifest;
-use verbund_agent_core::pods;
 use verbund_model::resource::{Data, Workload};
 use verbund_texts::{listed, t};
 
 use crate::documents::document::manifests::{clusters, is_for, judged};
 use crate::workloads::volumes::unseen;
-
-/// Parts of names by which a database is recognised.
-const DATABASES: [&str; 8] =
-    ["postgres", "pgdata", "mariadb", "mysql", "mongo", "sqlite", "openldap", "slapd"];
 
 /// Fails with the first listed claim or Secret that cannot be copied.
 pub(crate) fn check(workload: &Workload, manifests: &[Manifest]) -> Result<(), String> {
@@ -102,10 +98,8 @@ impl Advice {
             if volumes::find(claim, &manifests).is_ok_and(|volume| !volume.names_user()) {
                 all.push(Self::NoUser(claim.clone()));
             }
-            if is_of_database(claim, &manifests) {
-                all.push(Self::Database(claim.clone()));
-            }
         }
+        all.extend(databases::suspected(&workload.spec).into_iter().map(Self::Database));
         if unseen(workload).is_none() {
             all.extend(Self::of_secrets(data, &manifests));
         }
@@ -160,41 +154,4 @@ fn has_text(value: &Value, text: &str) -> bool {
         Value::Object(fields) => fields.values().any(|field| has_text(field, text)),
         other => other == text,
     }
-}
-
-/// Looks at the name of the claim, and at the containers that mount it.
-fn is_of_database(claim: &str, manifests: &[Manifest]) -> bool {
-    let names_one = |text: &str| DATABASES.iter().any(|name| text.to_lowercase().contains(name));
-    let runs_one = |(container, path): (&Value, &str)| {
-        // Tags of applications often name the database that they can connect to.
-        let image = container["image"].as_str().unwrap_or_default();
-        let program = image.rsplit('/').next().and_then(|name| name.split([':', '@']).next());
-
-        program.is_some_and(names_one)
-            || names_one(path)
-            || container["env"].to_string().to_lowercase().contains("sqlite")
-    };
-    names_one(claim) || manifests.iter().flat_map(|one| mounts(claim, one)).any(runs_one)
-}
-
-/// Returns the containers of an object that mount a claim, each with the path. Jobs only visit.
-fn mounts<'a>(claim: &str, manifest: &'a Manifest) -> Vec<(&'a Value, &'a str)> {
-    let template = pods::template(&manifest.key.kind, &manifest.body);
-    let Some(template) = template.filter(|_| manifest.key.kind.group != "batch") else {
-        return Vec::new();
-    };
-    let items = |list: &'a Value| list.as_array().into_iter().flatten();
-
-    let is_claim = |name: &str| {
-        let uses =
-            |one: &Value| one["name"] == name && one["persistentVolumeClaim"]["claimName"] == claim;
-        claim.starts_with(&format!("{name}-{}-", manifest.key.name))
-            || items(&template["spec"]["volumes"]).any(uses)
-    };
-    let mounted = |container: &'a Value| {
-        let mut all = items(&container["volumeMounts"]);
-        let mount = all.find(|mount| mount["name"].as_str().is_some_and(is_claim))?;
-        Some((container, mount["mountPath"].as_str()?))
-    };
-    items(&template["spec"]["containers"]).filter_map(mounted).collect()
 }

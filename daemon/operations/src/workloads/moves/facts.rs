@@ -15,7 +15,7 @@ use super::{Impossible, Request};
 use crate::workloads::database::{self, Successor};
 use crate::workloads::files::{self, Arrived, overview};
 use crate::workloads::placing::PlacedWorkload;
-use crate::workloads::volumes::MissingVolumes;
+use crate::workloads::volumes::Moving;
 use crate::workloads::why;
 
 pub(super) struct Facts {
@@ -28,7 +28,7 @@ pub(super) struct Facts {
     // `Facts::plan` sets the rest.
     pub plan: Option<DryRun>,
     pub after: Option<Placement>,
-    pub volumes: Option<MissingVolumes>,
+    pub volumes: Moving,
     /// The kept files at the target, if the user wants them back.
     pub kept: Vec<KeptFiles>,
 }
@@ -48,7 +48,7 @@ impl Facts {
             }
         }
 
-        let (plan, after, volumes, kept) = (None, None, None, Vec::new());
+        let (plan, after, volumes, kept) = (None, None, Moving::default(), Vec::new());
         Ok(Self { before, running, replication, copy, arrived, plan, after, volumes, kept })
     }
 
@@ -77,7 +77,9 @@ impl Facts {
         );
         let plan = plan?.value;
         self.after = after;
-        self.volumes = MissingVolumes::read(client, &self.before, &plan.plan.placement).await;
+        let PlacedWorkload { workload, placement } = &self.before;
+        self.volumes =
+            Moving::read(client, workload, placement.as_ref(), &plan.plan.placement).await;
         self.plan = Some(plan);
 
         if let (true, Some(copy), Some(target)) = (request.kept_files, &self.copy, self.target())

@@ -37,7 +37,7 @@ fn facts() -> Facts {
         replication: Some(replication("current", Some(5))),
         plan: Some(from_value(plan).unwrap()),
         after: Some(after),
-        volumes: None,
+        volumes: Moving::default(),
         copy: None,
         arrived: Default::default(),
         kept: Vec::new(),
@@ -81,7 +81,8 @@ fn target_waits_for_its_last_rows(facts: &mut Facts) {
 fn has_a_volume(facts: &mut Facts) {
     facts.before.workload = workload(&[cluster("db"), claim(&json!({}))]);
     let PlacedWorkload { workload, placement } = &facts.before;
-    facts.volumes = MissingVolumes::of(workload, placement.as_ref(), facts.after.as_ref().unwrap());
+    facts.volumes.missing =
+        MissingVolumes::of(workload, [], placement.as_ref(), facts.after.as_ref().unwrap());
 }
 
 fn has_sealed_manifests(facts: &mut Facts) {
@@ -94,7 +95,7 @@ fn situation_decides_the_risks() {
     let volumes = {
         let mut facts = facts();
         has_a_volume(&mut facts);
-        Risk::MissingVolumes(facts.volumes.unwrap())
+        Risk::MissingVolumes(facts.volumes.missing.unwrap())
     };
     let lost = || Err(Impossible::SitesLost(name("fach")));
 
@@ -205,15 +206,61 @@ fn only_an_emergency_moves_outside_a_window() {
 }
 
 #[test]
-fn move_promises_nothing_for_data_that_the_application_replicates() {
-    assert!(hand_over(&workload(&[cluster("db")])).text().contains("No data is lost"));
+fn move_promises_no_loss_only_with_a_proof() {
+    fn declares(facts: &mut Facts, way: &str) {
+        facts.before.workload = workload(&[claim(&json!({ "verbund.de/data": way }))]);
+    }
+    fn unchecked(facts: &mut Facts, why: Unchecked) {
+        facts.volumes.unchecked.push(why);
+    }
+    let said = |change: fn(&mut Facts)| {
+        let mut facts = facts();
+        change(&mut facts);
+        let Preview { effects, risks, .. } = Preview::of(request(Move::Relocate), facts);
+        effects.iter().map(Effect::text).chain(risks.iter().map(Risk::text)).collect::<String>()
+    };
+    assert!(said(|_| {}).contains("No data is lost"));
 
-    let files = claim(&json!({ "verbund.de/data": "replicated" }));
-    let text = hand_over(&workload(&[cluster("db"), files])).text();
-    assert!(
-        !text.contains("No data is lost") && text.contains("PersistentVolumeClaim files"),
-        "{text}"
-    );
+    type Change = fn(&mut Facts);
+    let table: [(Change, &str); _] = [
+        (has_a_volume, "PersistentVolumeClaim files"),
+        (has_sealed_manifests, "sealed manifests rest"),
+        (|facts| declares(facts, "replicated"), "arrived there: PersistentVolumeClaim files"),
+        (|facts| declares(facts, "disposable"), "stays behind: PersistentVolumeClaim files"),
+        (|facts| facts.volumes.declared.push("own".into()), "PersistentVolumeClaim own"),
+        (
+            |facts| {
+                unchecked(facts, Unchecked::NoAnswer { cluster: name("a"), reason: "busy".into() })
+            },
+            "busy",
+        ),
+        (
+            |facts| {
+                unchecked(
+                    facts,
+                    Unchecked::NoUsage { cluster: name("a"), claims: vec!["db-1".into()] },
+                )
+            },
+            "db-1",
+        ),
+    ];
+    for (change, part) in table {
+        let text = said(change);
+        assert!(!text.contains("No data is lost") && text.contains(part), "{text}");
+    }
+}
+
+#[test]
+fn failover_and_drill_name_a_suspected_database() {
+    let risks = |how| {
+        let mut facts = facts();
+        facts.before.workload.spec.data = from_value(json!({ "volumes": ["mariadb"] })).unwrap();
+        Preview::of(request(how), facts).risks
+    };
+
+    assert!(risks(Move::Failover).contains(&Risk::DamagedDatabase("mariadb".into())));
+    assert_eq!(risks(Move::Drill), [Risk::DrillHidesDamage("mariadb".into())]);
+    assert_eq!(risks(Move::Relocate), [], "the last pass follows the stop");
 }
 
 #[test]

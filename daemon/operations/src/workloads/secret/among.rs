@@ -96,7 +96,7 @@ impl Parted {
             let escaped = key.replace('~', "~0").replace('/', "~1");
             if ["data", "stringData"]
                 .iter()
-                .any(|field| volatile.contains(&format!("/{field}/{escaped}")))
+                .any(|field| volatile.contains_key(&format!("/{field}/{escaped}")))
             {
                 let part = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "data": { key.as_str(): value } });
                 self.generated.insert(format!("{name}.{key}"), list(&part));
@@ -107,15 +107,11 @@ impl Parted {
 
         // Anything else that differs at each rendering, such as a date in a label, would cause the
         // Secret to be sealed each time.
-        let other: Volatile = volatile
-            .iter()
-            .filter(|pointer| {
-                !pointer.starts_with("/data/") && !pointer.starts_with("/stringData/")
-            })
-            .cloned()
-            .collect();
+        let other = volatile.keys().filter(|pointer| {
+            !pointer.starts_with("/data/") && !pointer.starts_with("/stringData/")
+        });
         for pointer in other {
-            if let Some(value) = body.pointer_mut(&pointer) {
+            if let Some(value) = body.pointer_mut(pointer) {
                 *value = Value::Null;
             }
         }
@@ -145,8 +141,8 @@ mod tests {
             spec: serde_json::from_value(spec).unwrap(),
             deleting: false,
         };
-        let volatile =
-            volatile.iter().map(|all| all.iter().map(|one| (*one).to_owned()).collect()).collect();
+        let place = |pointer: &&str| ((*pointer).to_owned(), Value::Null);
+        let volatile = volatile.iter().map(|all| all.iter().map(place).collect()).collect();
         Described { workload, volatile, computes_amounts: false, left_out: Vec::new() }
     }
 

@@ -7,7 +7,7 @@ use verbund_model::resource::Workload;
 use verbund_texts::t;
 use zeroize::Zeroizing;
 
-use crate::documents::document::{leftovers, manifests as judged};
+use crate::documents::document::{annotations, leftovers, manifests as judged};
 use crate::workloads::apply;
 
 /// Returns the values as they are sealed. If the workload uses the secret as manifests, each value
@@ -47,6 +47,7 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
     let wrong = |reason| Failure::new(format!("{key}: {reason}"));
     let documents = judged::documents(documents).map_err(wrong)?;
     leftovers::check(&documents).map_err(wrong)?;
+    annotations::check(&documents).map_err(wrong)?;
 
     let placed = documents
         .iter()

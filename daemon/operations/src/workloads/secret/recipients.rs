@@ -7,7 +7,7 @@ use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_machine::planner::{ClusterReport, Report, Rule};
-use verbund_model::resource::Site;
+use verbund_model::resource::{SealedSecret, Site};
 use verbund_model::view::Kind;
 use verbund_model::{PublicKey, SiteName, WorkloadName};
 use verbund_texts::t;
@@ -55,6 +55,15 @@ pub(crate) async fn fitting(
             .exit_with(Exit::NotPlaceable));
     }
     Ok(recipients)
+}
+
+/// Returns the recipients of a secret that are still members, with their present keys.
+pub async fn present(client: &Client, secret: &SealedSecret) -> Result<Recipients, Failure> {
+    let mut all = super::sites(client).await?;
+    all.retain(|site| {
+        site.standing.is_member() && secret.sealed.recipients.contains_key(&site.name)
+    });
+    Ok(all.into_iter().map(|site| (site.name, site.sealing_key)).collect())
 }
 
 /// Returns the sites with these names. Fails if one is unknown or excluded.

@@ -149,8 +149,12 @@ fn access_depends_on_the_role() {
 
 #[test]
 fn leftovers_are_cleared_only_where_no_copy_is_wanted() {
-    let clearing =
-        Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-1".parse().unwrap(), epoch: 4 };
+    let clearing = Clearing {
+        workload: "kfz".parse().unwrap(),
+        cluster: "nord-1".parse().unwrap(),
+        epoch: 4,
+        objects: Vec::new(),
+    };
     let at = |cluster: &str, placement: Option<&Placement>| {
         clearable(&clearing, &cluster.parse().unwrap(), placement, None)
     };

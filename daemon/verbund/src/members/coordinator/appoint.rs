@@ -68,6 +68,7 @@ pub fn approve_appointment(app: &App, args: ApproveAppointment) -> Result<Exit, 
     let (path, local) = (&args.file, args.site.local()?);
     let mut file = parse(path, &read_argument(path, MAX_FILE)?)?;
 
+    say(&t!("directive-signs-only"));
     say(&describe(&file));
     app.confirm(&t!("appoint-question"), args.confirm.yes)?;
 

@@ -1,4 +1,5 @@
 //! `verbund exclude`: shows the consequences of an exclusion, asks for confirmation, and signs it.
+//! If that signature is enough, also submits it.
 
 use std::path::PathBuf;
 
@@ -13,15 +14,19 @@ use verbund_model::view::Kind;
 use verbund_model::{Hash, KeyId, SiteName};
 use verbund_operations::action::Loss;
 use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::signing::Received;
 use verbund_operations::members::directive::{proposed, signing};
 use verbund_operations::members::exclusion::{self, Delivery, Request, Sharing};
 use verbund_operations::members::member::Member;
+use verbund_operations::shell::quoted;
 use verbund_texts::{groups, t};
 use verbund_view::directives;
 
-use super::sign::{confirm_signature, next, show_impact, warn};
+use super::sign::{confirm_signature, next, show_impact};
+use super::submit::Submitted;
 use crate::app::App;
 use crate::cli::{Confirm, losses};
+use crate::output::warn;
 
 /// Options of every exclusion.
 #[derive(Args, Clone)]
@@ -41,8 +46,8 @@ pub struct Exclude {
     pub accept: Vec<Loss>,
 }
 
-/// Creates the directive of an exclusion, signs it with the context's key, and writes it to a file
-/// for the other coordinators.
+/// Creates the directive of an exclusion, signs it with the context's key, and writes it to a file.
+/// Then submits it, or passes it on to the other coordinators.
 pub async fn exclude(app: &App, member: Member, options: Exclude) -> Result<Exit, Failure> {
     let Exclude { reason, file_only, unsealed, out, confirm, accept } = options;
     let client = &*app.client()?;
@@ -80,11 +85,27 @@ pub async fn exclude(app: &App, member: Member, options: Exclude) -> Result<Exit
     }
 
     let path = out.display().to_string();
-    let value = serde_json::json!({
+    let mut value = serde_json::json!({
         "file": path, "directive": directive, "impact": preview.outlook.impact, "signed": signed,
         "proposal": proposal,
     });
-    app.output.value(&value, || t!("directive-written", file = path.as_str()) + "\n")?;
+    if matches!(delivery, Delivery::Submit) {
+        let received = Received::new(signed, client, &app.context()?.0)?;
+        let submitted =
+            Submitted::follow(client, &received, &[], None).await.map_err(|failure| {
+                let command = format!("verbund submit {}", quoted(&path));
+                failure.and_remedy(&t!("directive-submit-again", command = command))
+            })?;
+
+        value["submission"] = serde_json::to_value(submitted.progress())?;
+        let written = t!("directive-written", file = path.as_str());
+        app.output.value(&value, || format!("{written}\n{}", submitted.receipts()))?;
+        submitted.advise(app, client, directive, preview.outlook.impact.as_ref()).await?;
+        // Missing receipts follow by themselves. Scripts that run `submit` next expect 0 here.
+        return Ok(Exit::Ok);
+    }
+
+    app.output.value(&value, || t!("directive-only-written", file = path.as_str()) + "\n")?;
     let need = federation.coordinators.threshold;
     Ok(match proposal {
         Some(proposal) => next_in_log(&path, &signed, need, proposal),
@@ -99,9 +120,10 @@ fn may_ask(app: &App, site: &SiteName, confirm: &Confirm) -> Result<(), Failure>
     app.confirm(&t!("directive-ask-target", site = site.as_str()), confirm.yes)
 }
 
-/// Prints who will read the exclusion in the log.
+/// Prints what follows from the signature, and who will read the exclusion in the log.
 fn explain(delivery: &Delivery, signer: KeyId) {
     let (readers, alternative) = match delivery {
+        Delivery::Submit => return say(&t!("directive-yours-is-enough")),
         Delivery::File => return,
         Delivery::Unsealed => return say(&t!("directive-everybody-reads")),
         Delivery::Sealed(readers) => (readers, t!("sealed-or-file")),

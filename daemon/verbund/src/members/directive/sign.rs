@@ -17,6 +17,7 @@ use verbund_view::directives;
 use super::read;
 use crate::app::App;
 use crate::cli::Confirm;
+use crate::output::warn;
 
 /// Shows the directive in a file with its impact, asks for confirmation, and adds a signature with
 /// the context's key.
@@ -27,6 +28,7 @@ pub async fn run(app: &App, file: &Path, confirm: &Confirm) -> Result<Exit, Fail
 
     let client = app.client()?;
     let received = Received::new(read(file)?, &client, &app.context()?.0)?;
+    say(&t!("directive-signs-only"));
     say(&directives::directive(
         received.directive(),
         received.signed(),
@@ -61,10 +63,6 @@ pub(super) fn show_impact(preview: &Preview) -> Result<(), Failure> {
     }
     warnings.iter().for_each(|warning| warn(warning));
     preview.check()
-}
-
-pub(super) fn warn(warning: &str) {
-    say(&format!("{}: {warning}", t!("warning-prefix")));
 }
 
 pub(super) fn confirm_signature(

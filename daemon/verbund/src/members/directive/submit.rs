@@ -6,11 +6,13 @@ use std::time::Duration;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
+use verbund_identity::Directive;
 use verbund_identity::directive::from_file;
 use verbund_machine::Impact;
 use verbund_model::SiteName;
 use verbund_operations::documents::duration::Span;
 use verbund_operations::members::directive::signing::Received;
+use verbund_operations::members::directive::submit::{Progress, Submission};
 use verbund_operations::members::directive::{self, submit};
 use verbund_operations::members::exclusion::Unchanged;
 use verbund_texts::t;
@@ -43,33 +45,71 @@ pub async fn everywhere(
     sites: &[SiteName],
     wait: Option<Span>,
 ) -> Result<Exit, Failure> {
-    let directive = received.directive();
-    say(&t!("directive-hands-in", what = directive::act(&directive.order)));
-    let mut submission = submit::submit(client, received, sites, &say).await?;
-    let finished = tokio::select! {
-        finished = submission.follow(wait.map_or(WAIT, |span| span.0), &say) => finished,
-        _ = tokio::signal::ctrl_c() => false,
-    };
+    let submitted = Submitted::follow(client, received, sites, wait).await?;
+    app.output.value(submitted.progress(), || submitted.receipts())?;
+    submitted.advise(app, client, received.directive(), impact).await?;
+    Ok(if submitted.is_finished { Exit::Ok } else { Exit::Warnings })
+}
 
-    let view = submission.progress.directive.as_ref();
-    let text = view.map(|view| directives::receipts(view).render()).unwrap_or_default();
-    app.output.value(&submission.progress, || text)?;
-    if let Some(view) = view {
-        say(&directives::open(view));
+/// A directive that is in force at one of the remaining sites, at least.
+pub struct Submitted {
+    submission: Submission,
+    /// True if every site enforces it, and the log contains it.
+    is_finished: bool,
+}
+
+impl Submitted {
+    /// Submits a directive, and waits for the receipts until `wait` is over or the user interrupts.
+    pub async fn follow(
+        client: &Client,
+        received: &Received,
+        sites: &[SiteName],
+        wait: Option<Span>,
+    ) -> Result<Self, Failure> {
+        say(&t!("directive-hands-in", what = directive::act(&received.directive().order)));
+        let mut submission = submit::submit(client, received, sites, &say).await?;
+        let is_finished = tokio::select! {
+            finished = submission.follow(wait.map_or(WAIT, |span| span.0), &say) => finished,
+            _ = tokio::signal::ctrl_c() => false,
+        };
+        Ok(Self { submission, is_finished })
     }
 
-    if directive.order.recovery().is_some() {
-        say(&t!("recover-still-to-do"));
-    } else {
+    pub const fn progress(&self) -> &Progress {
+        &self.submission.progress
+    }
+
+    /// Returns the table of receipts.
+    pub fn receipts(&self) -> String {
+        let view = self.progress().directive.as_ref();
+        view.map(|view| directives::receipts(view).render()).unwrap_or_default()
+    }
+
+    /// Prints which sites have not confirmed the directive, and what is left to do.
+    pub async fn advise(
+        &self,
+        app: &App,
+        client: &Client,
+        directive: &Directive,
+        impact: Option<&Impact>,
+    ) -> Result<(), Failure> {
+        if let Some(view) = &self.progress().directive {
+            say(&directives::open(view));
+        }
+        if directive.order.recovery().is_some() {
+            say(&t!("recover-still-to-do"));
+            return Ok(());
+        }
+
         let unchanged = match impact {
             Some(impact) => Unchanged::read(client, impact).await,
             None => Unchanged::default(),
         };
         directives::still_to_do(impact, &unchanged).iter().for_each(|line| say(line));
         crate::audit::report::advise(directive.number);
-        if let Some(site) = submission.excluded_own_site().await {
+        if let Some(site) = self.submission.excluded_own_site().await {
             say(&t!("directive-own-site", context = app.context()?.0, site = site.as_str()));
         }
+        Ok(())
     }
-    Ok(if finished { Exit::Ok } else { Exit::Warnings })
 }

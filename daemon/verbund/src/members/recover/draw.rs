@@ -28,6 +28,7 @@ pub async fn run(app: &App, wanted: FederationRecover) -> Result<Exit, Failure> 
             .remedy(t!("client-no-key-remedy", context = name.as_str()))
     })?;
 
+    say(&t!("directive-signs-only"));
     let found = gather(app).await?;
     say(&ends(&found));
     say(&missing(&found));
@@ -56,6 +57,6 @@ pub async fn run(app: &App, wanted: FederationRecover) -> Result<Exit, Failure> 
 
     let path = out.display().to_string();
     let value = serde_json::json!({ "file": path, "directive": directive, "found": found, "signed": signed });
-    app.output.value(&value, || t!("directive-written", file = path.as_str()) + "\n")?;
+    app.output.value(&value, || t!("directive-only-written", file = path.as_str()) + "\n")?;
     Ok(next(&path, signed.signatures.len(), found.answered.first().map(|view| view.threshold)))
 }

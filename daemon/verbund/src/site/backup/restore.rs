@@ -19,7 +19,7 @@ use verbund_texts::t;
 
 use crate::app::App;
 use crate::audit::show;
-use crate::cli::ConfigFile;
+use crate::cli::{ConfigFile, warn_ignored};
 use crate::members::node::{add, tell_next};
 
 /// `backup restore`
@@ -44,7 +44,13 @@ pub struct BackupRestore {
 pub async fn run(app: &App, mut args: BackupRestore) -> Result<Exit, Failure> {
     // The printed commands must work in any directory.
     args.data_dir = std::path::absolute(&args.data_dir)?;
-    if args.found { found(app, &args) } else { join(app, args).await }
+    if args.found {
+        warn_ignored("backup restore --found", &[("--address", !args.addresses.is_empty())]);
+        found(app, &args)
+    } else {
+        warn_ignored("backup restore", &[("--federation", args.federation.is_some())]);
+        join(app, args).await
+    }
 }
 
 /// Adds a node to a running federation. It starts with the data of the backup.

@@ -21,7 +21,7 @@ use verbund_view::Table;
 use verbund_view::kinds::is_open_invitation;
 
 use crate::app::App;
-use crate::cli::{Confirm, SiteDirectory};
+use crate::cli::{Confirm, SiteDirectory, warn_ignored};
 
 /// `keys rotate root`
 #[derive(Args, Clone)]
@@ -58,6 +58,10 @@ pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
         return tell_prepared(app, &next);
     }
 
+    warn_ignored(
+        &format!("keys rotate root {}", super::rotate::name_of(&rotate.step)),
+        &[("--out", rotate.out.is_some()), ("--custody", rotate.custody.is_some())],
+    );
     let client = app.client()?;
     let local = rotate.site.local()?;
     let site = own_site(&client, &local.data_dir).await?;

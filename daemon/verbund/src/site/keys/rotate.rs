@@ -21,7 +21,7 @@ use verbund_view::Table;
 use super::root::RotateRoot;
 use super::sealing::RotateSealing;
 use crate::app::App;
-use crate::cli::{Confirm, SiteDirectory};
+use crate::cli::{Confirm, SiteDirectory, warn_ignored};
 
 /// `keys rotate`
 #[derive(Subcommand)]
@@ -113,6 +113,16 @@ pub fn sign(app: &App, sign: &SignCa) -> Result<Exit, Failure> {
 
 async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     let RotateCa { step, key, request, certificate, custody, site, confirm } = rotate;
+    let certifies = matches!(step, CaStep::Renew | CaStep::Prepare);
+    warn_ignored(
+        &format!("keys rotate ca {}", name_of(&step)),
+        &[
+            ("--key", key.is_some() && (certifies || step == CaStep::Status)),
+            ("--request", request.is_some() && !certifies),
+            ("--certificate", certificate.is_some() && !certifies),
+            ("--custody", custody.is_some() && step != CaStep::Prepare),
+        ],
+    );
     let (named, options) = (key.as_ref(), CaOptions { certificate, request, custody });
 
     if step == CaStep::Renew {
@@ -173,6 +183,11 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     let exit = app.change(&client, rotation.change(step)).await?;
     say(&next);
     Ok(exit)
+}
+
+/// Returns the name of a step on the command line.
+pub fn name_of(step: &impl ValueEnum) -> String {
+    step.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
 }
 
 /// Prints the path of the request that the root, which is elsewhere, must sign.

@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use verbund_agent_core::files::protocol::CONTAINER;
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers,
-    Object, ObjectKey, Observed, Scope, TryOutcome,
+    ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
+    MirrorAnswers, Object, ObjectKey, Observed, Scope, TryOutcome,
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
@@ -157,8 +157,10 @@ impl Driver for TestCluster {
         }
     }
 
-    async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), ApiError> {
-        self.simulated.delete(workload, key).await?;
+    async fn delete(&self, workload: &WorkloadName, deletion: &Deletion) -> Result<(), ApiError> {
+        self.simulated.delete(workload, deletion).await?;
+
+        let key = deletion.key();
         self.volume().deleted(key);
         if key.kind.group == Postgres::GROUP {
             *self.database.lock().unwrap() = None;

@@ -1,4 +1,4 @@
-//! The web page of anna, without a browser.
+//! The web page of a user, by default of anna, without a browser.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -16,12 +16,16 @@ pub struct Page {
 
 impl Page {
     pub fn open(cli: &UserCli) -> Self {
+        Self::of(cli, "anna")
+    }
+
+    pub fn of(cli: &UserCli, context: &str) -> Self {
         let (port, log) = (port(), cli.path("ui.log"));
         let arguments = [
             "--lang",
             "en",
             "--context",
-            "anna",
+            context,
             "ui",
             "--no-browser",
             "--port",
@@ -72,6 +76,13 @@ impl Page {
         let mut answer = String::new();
         stream.read_to_string(&mut answer).unwrap();
         answer
+    }
+
+    /// Submits a form, and returns the page to which the answer leads.
+    pub fn post(&self, path: &str, form: &str) -> String {
+        let answer = self.send(&format!("POST {path}"), form);
+        let next = answer.lines().find_map(|line| line.strip_prefix("location: ")).unwrap();
+        self.send(&format!("GET {next}"), "")
     }
 
     /// Waits until a page contains a text.

@@ -4,18 +4,19 @@
 use std::collections::BTreeMap;
 
 use verbund_identity::{Directive, sha256};
-use verbund_machine::{Held, State};
+use verbund_machine::{Held, STORED_DATA, State};
 use verbund_model::instant::civil;
 use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
     Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature,
     DistanceClass, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze,
     LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed, SealedSecret, SignedDirective,
-    SignedFinding, Standby, Standing, VoterFinding, Window, Workload, WorkloadSpec,
+    SignedFinding, Standby, Standing, Usage, VoterFinding, Window, Workload, WorkloadSpec,
 };
 use verbund_model::{ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName};
 
 use crate::scenario::{Scenario, cluster_spec, observation, spec};
+use crate::stored_data::{claim, report};
 use crate::support::build::{START, name};
 use crate::support::keys::{Keyring, Signer};
 use crate::support::random::Random;
@@ -303,6 +304,22 @@ impl Generator {
         Some((scenario.chefs[number].clone(), command))
     }
 
+    /// Mostly reports on an active copy. Otherwise changes a row, whose workload may be deleted.
+    fn report_stored(&mut self, state: &State) -> Option<(Signer, Command)> {
+        let (workload, cluster) = if self.random.chance(70) {
+            self.copy(state, CopyRole::Active).map(|(workload, copy)| (workload, copy.cluster))?
+        } else {
+            let rows: Vec<_> = state.all_stored_data().map(|row| &row.value).collect();
+            self.random.pick(&rows).map(|row| (row.workload.clone(), row.cluster.clone()))?
+        };
+
+        let usages = [Usage::Copied, Usage::Declared, Usage::Local, Usage::Kept];
+        let objects: Vec<_> = (0..self.random.below(3))
+            .map(|number| claim(&format!("data-{number}"), usages[self.random.below(4)]))
+            .collect();
+        Some((self.agent(state, &cluster)?, report(cluster.as_str(), workload.as_str(), &objects)))
+    }
+
     /// Returns a copy with this role, and its workload.
     fn copy(&mut self, state: &State, role: CopyRole) -> Option<(WorkloadName, PlacedCopy)> {
         let all: Vec<_> = copies(state).filter(|(_, copy)| copy.role == role).collect();
@@ -367,6 +384,11 @@ impl Generator {
     fn try_next(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
         let (ada, state) = (scenario.ada(), &scenario.federation.state);
         let node = scenario.node(self.random.below(3));
+
+        // Earlier formats draw no number here, because their heads are stored.
+        if state.format() >= STORED_DATA && self.random.chance(4) {
+            return self.report_stored(state);
+        }
 
         Some(match self.random.below(188) {
             167..=172 => (ada, self.apply_secret(state)),

@@ -117,7 +117,10 @@ fn is_excluded(state: &State, cluster: &ClusterName) -> bool {
 /// has stopped.
 fn needs_a_person(state: &State, workload: &Workload) -> bool {
     match state.placement(&workload.name).and_then(|placement| placement.value.waiting.as_ref()) {
-        Some(Waiting::Person) => workload.spec.failover != FailoverAuthority::Automatic,
+        Some(Waiting::Person) => {
+            workload.spec.failover != FailoverAuthority::Automatic
+                || state.inventory().local_claims(&workload.name).is_some()
+        }
         Some(Waiting::Fence { cluster }) => is_excluded(state, cluster),
         _ => false,
     }

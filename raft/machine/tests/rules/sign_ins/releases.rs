@@ -14,17 +14,18 @@ use crate::scenario::{self, restored};
 use crate::support::build::name;
 use crate::support::keys::Signer;
 
-fn version(priority: u16, stage: Stage) -> WorkloadSpec {
-    let mut spec = WorkloadSpec { priority, ..ordered_spec() };
+fn version(pods: u64, stage: Stage) -> WorkloadSpec {
+    let mut spec = ordered_spec();
+    spec.requirements.amounts.pods = pods;
     spec.requirements.stage = stage;
     spec
 }
 
-fn release(priority: u16, stage: Stage) -> Command {
-    workload("b", None, version(priority, stage))
+fn release(pods: u64, stage: Stage) -> Command {
+    workload("b", None, version(pods, stage))
 }
 
-fn open(change: &str, covers: Option<Coverage>) -> Command {
+pub fn open(change: &str, covers: Option<Coverage>) -> Command {
     let description = "Releases von main".to_owned();
     Command::OpenChange { name: name(change), workload: name("db"), description, covers }
 }

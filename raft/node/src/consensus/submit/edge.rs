@@ -1,5 +1,7 @@
 //! Refuses envelopes that no replica would accept, so that strangers cannot fill the log, or cause
 //! an alarm against the leader. Every replica checks each entry again when it applies it.
+//!
+//! It also refuses some changes of sign-ins that replicas accept until a later format is on.
 
 use std::sync::Arc;
 
@@ -23,9 +25,9 @@ pub(crate) struct Edge {
 }
 
 impl Edge {
-    /// Checks an envelope. If its key is unknown, this node first catches up, because the key may
-    /// have been registered a moment ago. Fails with [`SubmitError::Refused`], or if there is no
-    /// leader to catch up with.
+    /// Checks an envelope. If its key is unknown or it conflicts with the state, this node first
+    /// catches up, because either may have changed a moment ago. Fails with
+    /// [`SubmitError::Refused`], or if there is no leader to catch up with.
     pub(crate) async fn check(&self, bytes: &[u8]) -> Result<(), SubmitError> {
         // Until this node has applied the recovery that began its generation, its state is that of
         // the one before.
@@ -35,11 +37,11 @@ impl Edge {
 
         let refusal = match self.judge(&self.local.published.state(), bytes) {
             Ok(()) => return Ok(()),
-            Err(refusal @ Refusal::UnknownKey { .. }) => {
+            Err(Refusal::UnknownKey { .. } | Refusal::Conflict { .. }) => {
                 self.reads.linearize().await.map_err(|_| SubmitError::NoLeader)?;
                 match self.judge(&self.local.published.state(), bytes) {
                     Ok(()) => return Ok(()),
-                    Err(_) => refusal,
+                    Err(refusal) => refusal,
                 }
             }
             Err(refusal) => refusal,
@@ -97,6 +99,6 @@ impl Edge {
             let reason = phrase::unknown_format(format, known);
             return Err(Refusal::Invalid { field: "action.switchOn.format".to_owned(), reason });
         }
-        Ok(())
+        state.check_lending_early(&key, &statement.command)
     }
 }

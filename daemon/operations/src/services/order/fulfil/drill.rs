@@ -15,6 +15,7 @@ use verbund_model::{SiteName, WorkloadName};
 use verbund_texts::t;
 
 use super::{Progress, Provider, idle};
+use crate::action::Loss;
 use crate::cache::lists::Lists as _;
 use crate::resource;
 use crate::services::order::delivery::Secrets;
@@ -72,7 +73,9 @@ impl Provider<'_> {
         secrets: &Secrets,
         parcel: &Parcel,
     ) -> Result<(), Failure> {
-        self.until(second, async || self.start(second, document, secrets).await).await?;
+        let start =
+            async || Ok(self.start(second, document, secrets, &[Loss::EmptyVolumes]).await?);
+        self.until(second, start).await?;
         let access = self.delivery.access(document, secrets);
         self.delivery.run(Job::Restore, second, &access, &parcel.data()).await?;
         self.delivery.run(Job::Check, second, &access, &parcel.data()).await

@@ -17,12 +17,14 @@ use verbund_texts::{listed, millis_of, t};
 use zeroize::Zeroizing;
 
 use super::Provider;
+use crate::action::{Loss, SubmitError};
 use crate::documents::document::Origin;
 use crate::resource;
 use crate::services::order::delivery::Secrets;
-use crate::workloads::apply::{How, RequestedChanges};
+use crate::workloads::apply::{self, How, RequestedChanges};
 use crate::workloads::secret::{SecretToSeal, recipients};
 use crate::workloads::silence::Silences;
+use crate::workloads::volumes::MissingVolumes;
 use crate::workloads::{placing, query, secret};
 
 /// After a change, the placement is still that of the earlier workload until the leader has planned
@@ -30,17 +32,24 @@ use crate::workloads::{placing, query, secret};
 const SETTLING: Millis = 3_000;
 
 impl Provider<'_> {
-    /// Applies a workload with its secrets, and waits until it is ready.
+    /// Applies a workload with its secrets, and waits until it is ready. Changes nothing if it
+    /// would start without the content of its volumes, unless that is `accepted`.
     pub(super) async fn start(
         self,
         name: &WorkloadName,
         document: &Value,
         secrets: &Secrets,
-    ) -> Result<Option<String>, Failure> {
+        accepted: &[Loss],
+    ) -> Result<Option<String>, SubmitError<MissingVolumes>> {
         let (client, mut tell) = (self.client, self.tell);
         let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
         let requested = RequestedChanges::read(vec![document.clone().into()], origin, &mut |_| {})?;
-        for applied in requested.carry_out(client, &How::default(), &mut tell).await? {
+
+        let mut preview = apply::preview(client, requested, How::default(), accepted).await?;
+        preview.notes.iter().for_each(|note| tell(note));
+        // The change of another order can take the room before this one is submitted.
+        preview.bind_plan();
+        for applied in apply::submit(client, preview, accepted, &mut tell).await? {
             applied.result?;
         }
 
@@ -115,6 +124,11 @@ impl Provider<'_> {
         };
         let workload: Workload = from_resource(&read.value)?;
         if !workload.deleting && workload.organisation == *owner {
+            if let Err(unsafe_yet) =
+                crate::workloads::data::check_outlives_deletion(self.client, name).await
+            {
+                return Ok(Some(unsafe_yet.problem().to_owned()));
+            }
             let about = t!("about-delete", what = format!("workloads/{name}"));
             self.client.write(about, Command::DeleteWorkload { name: name.clone() }).await?;
         }
@@ -156,6 +170,7 @@ impl Provider<'_> {
                     workload: name.clone(),
                     cluster: copy.cluster.clone(),
                     epoch: data.epoch,
+                    objects: Vec::new(),
                 };
                 let answers: Answers<WorkloadData> =
                     query::ask(self.client, &Question::Clear(clearing), Some(&copy.cluster))

@@ -1,9 +1,9 @@
 //! Copies whose objects the agent leaves as they are. Fencing continues.
 
-use super::OwnObjects;
 use crate::desired::{DesiredCopy, DesiredRole};
 use crate::facts::Facts;
 use crate::observed::{NamespaceState, ObservedCopy};
+use crate::own_objects::OwnObjects;
 use crate::{names, pods};
 
 /// Returns true if the cluster's operator has paused the workload.

@@ -8,7 +8,6 @@ use verbund_model::resource::Postgres;
 use crate::names;
 use crate::object::ObjectKey;
 use crate::observed::{ObservedCopy, ObservedObject};
-use crate::render::DesiredObject;
 use crate::{base, files, pods};
 
 /// Group, kind, namespace and name.
@@ -28,7 +27,7 @@ impl<'a> OwnObjects<'a> {
         Self { workload, objects }
     }
 
-    pub(super) fn get(&self, key: &ObjectKey) -> Option<&'a ObservedObject> {
+    pub(crate) fn get(&self, key: &ObjectKey) -> Option<&'a ObservedObject> {
         self.objects.get(&key.identity()).map(|(_, object)| *object)
     }
 
@@ -40,34 +39,19 @@ impl<'a> OwnObjects<'a> {
     }
 
     /// Returns true if deleting an object may delete data.
-    pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
+    pub(crate) fn may_hold_data(&self, key: &ObjectKey) -> bool {
         pods::may_hold_data(&key.kind)
             && !self.get(key).is_some_and(|there| Postgres::is_schedule(&there.live))
     }
 
     /// Returns true for an object that copies files. It is not in the manifests.
-    pub(super) fn is_copier(&self, key: &ObjectKey) -> bool {
+    pub(crate) fn is_copier(&self, key: &ObjectKey) -> bool {
         self.get(key).is_some_and(|there| files::is_copier(&there.live))
-    }
-
-    /// Returns the object without references to copied images if exactly that exists, because the
-    /// references would restart its pods.
-    pub(crate) fn keep(&self, mut desired: DesiredObject) -> DesiredObject {
-        let exists = |one: &DesiredObject| {
-            let there = self.get(&one.object.key);
-            there.is_some_and(|there| {
-                there.live["metadata"]["annotations"][names::APPLIED] == one.object.digest.as_str()
-            })
-        };
-        match desired.original.take() {
-            Some(original) if exists(&original) => *original,
-            _ => desired,
-        }
     }
 
     /// Returns the objects for which `leaves` is true, in reverse order of application. The
     /// namespace and the base objects are not included, because they are removed together.
-    pub(super) fn in_order_of_removal(
+    pub(crate) fn in_order_of_removal(
         &self,
         leaves: impl Fn(&ObjectKey) -> bool,
     ) -> Vec<ObjectKey> {
@@ -109,18 +93,21 @@ impl<'a> OwnObjects<'a> {
 }
 
 /// Returns true if the agent applied the object itself. A label does not prove it, because
-/// controllers copy labels to the objects that they create.
-pub(super) fn is_ours(workload: &str, live: &Value) -> bool {
+/// controllers copy labels and annotations to the objects that they create.
+pub(crate) fn is_ours(workload: &str, live: &Value) -> bool {
     let metadata = &live["metadata"];
     let owners = metadata["ownerReferences"].as_array();
+    let is_agent = |manager: &Value| manager["manager"] == names::FIELD_MANAGER;
+
     metadata["labels"][names::WORKLOAD] == workload
+        && metadata["managedFields"].as_array().is_none_or(|all| all.iter().any(is_agent))
         && metadata["annotations"][names::APPLIED].is_string()
         && !owners.is_some_and(|owners| owners.iter().any(|owner| owner["controller"] == true))
 }
 
 /// Returns the tool that manages an object, Argo CD or Flux, recognised by its labels and
 /// annotations.
-pub(super) fn manager(live: &Value) -> Option<&'static str> {
+pub(crate) fn manager(live: &Value) -> Option<&'static str> {
     let metadata = &live["metadata"];
     let label = |name: &str| metadata["labels"][name].is_string();
     if metadata["annotations"]["argocd.argoproj.io/tracking-id"].is_string()

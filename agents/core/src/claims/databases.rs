@@ -1,0 +1,108 @@
+//! Guesses which claims of `data.volumes` hold a running database. Their files are copied at
+//! different moments, so the copy can be damaged unless the database has stopped.
+
+use serde_json::Value;
+use verbund_model::resource::WorkloadSpec;
+
+use super::{bodies, is_claim, items, name_of, pod_spec};
+use crate::files::volumes::creates;
+use crate::names;
+
+/// The value of [`names::DATA`] which says that a claim in `data.volumes` holds no database. It
+/// declares nothing about any other claim.
+pub const FILES: &str = "files";
+
+/// Parts of names by which a database is recognised.
+const NAMES: &str = "postgres postgis pgdata timescale cockroach mariadb mysql percona galera mssql \
+    sqlserver oradata firebird sqlite mongo couchdb cassandra scylla neo4j influx clickhouse ldap \
+    slapd dirsrv redis valkey keydb etcd elasticsearch opensearch solr kafka zookeeper rabbitmq";
+
+/// Returns the claims in `data.volumes` that seem to hold a running database.
+#[must_use]
+pub fn suspected(spec: &WorkloadSpec) -> Vec<String> {
+    let Some(data) = spec.data.as_ref().filter(|data| !data.volumes.is_empty()) else {
+        return Vec::new();
+    };
+    let all = bodies(&spec.manifests);
+    data.volumes.iter().filter(|claim| is_suspected(claim, &all)).cloned().collect()
+}
+
+/// Looks at the name of the claim, and at the containers that mount it.
+fn is_suspected(claim: &str, all: &[Value]) -> bool {
+    let defines =
+        |body: &&Value| (is_claim(body) && name_of(body) == claim) || creates(body, claim);
+    let mut definitions = all.iter().filter(defines).peekable();
+    let has_files = |body: &Value| body["metadata"]["annotations"][names::DATA] == FILES;
+    if definitions.peek().is_some() && definitions.all(has_files) {
+        return false;
+    }
+
+    // Jobs only visit.
+    let mut users = all.iter().filter(|body| body["kind"] != "Job" && body["kind"] != "CronJob");
+    names_one(claim) || users.any(|body| runs_one(claim, body))
+}
+
+fn names_one(text: &str) -> bool {
+    let text = text.to_lowercase();
+    NAMES.split_whitespace().any(|name| text.contains(name))
+}
+
+/// Returns true if a container of an object mounts the claim, and looks like a database.
+fn runs_one(claim: &str, body: &Value) -> bool {
+    let pod = pod_spec(body);
+    let is_it = |name: &str| {
+        let uses =
+            |one: &Value| one["name"] == name && one["persistentVolumeClaim"]["claimName"] == claim;
+        claim.starts_with(&format!("{name}-{}-", name_of(body))) || items(&pod["volumes"]).any(uses)
+    };
+
+    items(&pod["containers"]).any(|container| {
+        // Tags of applications often name the database that they can connect to.
+        let image = container["image"].as_str().unwrap_or_default();
+        let program = image.rsplit('/').next().and_then(|name| name.split([':', '@']).next());
+        let is_database = program.is_some_and(names_one)
+            || container["env"].to_string().to_lowercase().contains("sqlite");
+
+        items(&container["volumeMounts"])
+            .filter(|mount| mount["name"].as_str().is_some_and(is_it))
+            .any(|mount| is_database || mount["mountPath"].as_str().is_some_and(names_one))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn set(image: &str, path: &str) -> Value {
+        let mounts =
+            json!([{ "name": "data", "mountPath": "/tmp" }, { "name": "data", "mountPath": path }]);
+        json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "x" }, "spec": {
+            "template": { "spec": { "containers": [{ "image": image, "volumeMounts": mounts }] } },
+            "volumeClaimTemplates": [{ "metadata": { "name": "data" } }] } })
+    }
+
+    #[test]
+    fn image_or_path_reveals_a_database() {
+        for (image, path, expected) in [
+            ("docker.io/mariadb:11", "/data", true),
+            ("bitnami/redis:7", "/data", true),
+            ("univention/ldap-server:1", "/data", true),
+            ("mcr.microsoft.com/mssql/server:2022", "/var/opt/mssql", true),
+            ("mediawiki:1.43-postgres", "/data", false),
+            ("dovecot/dovecot:2", "/etc/dovecot", false),
+        ] {
+            assert_eq!(is_suspected("data-x-0", &[set(image, path)]), expected, "{image}");
+        }
+    }
+
+    #[test]
+    fn only_the_value_files_overrides_the_guess() {
+        for (value, expected) in [(FILES, false), ("disposable", true)] {
+            let mut set = set("mariadb", "/data");
+            set["metadata"]["annotations"] = json!({ names::DATA: value });
+            assert_eq!(is_suspected("data-x-0", &[set]), expected, "{value}");
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Protects data from agents of release 0.4 and earlier. They delete whatever the desired state
+//! lacks, unless an annotation forbids it.
+
+use data_encoding::BASE64;
+use serde_json::Value;
+use verbund_model::Document;
+use verbund_model::resource::Data;
+
+use crate::deletion::{may_own_data, retain_claims};
+use crate::desired::{DesiredCopy, DesiredRole, DesiredSecret, SecretContent, SecretText};
+use crate::names;
+use crate::role::Role;
+
+/// Returns the copy for such an agent. It then deletes data only on its owner's order, as far as a
+/// daemon can achieve that: it still deletes Secrets, and claims that an operator has labelled.
+#[must_use]
+pub fn protect(copy: &DesiredCopy) -> Option<DesiredCopy> {
+    let copy = DesiredCopy { stored: None, excluded: None, ..copy.clone() };
+    if let DesiredRole::Gone { .. } = copy.role {
+        return Some(DesiredCopy { role: DesiredRole::Gone { deleted: false }, ..copy });
+    }
+    if !copy.has_manifests() {
+        let name = Data::sealed_name(Data::FILES_KEY)?;
+        return Some(copy.closed(name, "the workload has no manifests yet"));
+    }
+
+    Some(DesiredCopy {
+        manifests: copy.manifests.iter().map(protected).collect(),
+        sealed_manifests: copy.sealed_manifests.iter().map(protected_sealed).collect(),
+        ..copy
+    })
+}
+
+fn protected(document: &Document) -> Document {
+    let mut body = document.to_value();
+    annotate(&mut body);
+    Document::from_value(&body).unwrap_or_else(|| document.clone())
+}
+
+fn protected_sealed(secret: &DesiredSecret) -> DesiredSecret {
+    let list = |text: &SecretText| {
+        let bytes = BASE64.decode(text.0.as_bytes()).ok()?;
+        let mut bodies: Vec<Value> = serde_json::from_slice(&bytes).ok()?;
+        bodies.iter_mut().for_each(annotate);
+        Some(SecretText::new(&serde_json::to_vec(&bodies).ok()?))
+    };
+
+    let mut secret = secret.clone();
+    if let SecretContent::Opened { data } = &mut secret.content {
+        for text in data.values_mut() {
+            *text = list(text).unwrap_or_else(|| text.clone());
+        }
+    }
+    secret
+}
+
+fn annotate(body: &mut Value) {
+    if body["kind"].as_str().is_some_and(|kind| kind.ends_with("List"))
+        && let Some(items) = body.get_mut("items").and_then(Value::as_array_mut)
+    {
+        return items.iter_mut().for_each(annotate);
+    }
+
+    retain_claims(body);
+    // A failover waits until the objects of the standby are deleted.
+    if !may_own_data(body) || Role::of(body) == Some(Role::Standby) {
+        return;
+    }
+
+    let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) else { return };
+    let annotations = metadata.entry("annotations").or_insert(Value::Null);
+    if annotations.is_null() {
+        *annotations = Value::Object(serde_json::Map::new());
+    }
+    if let Some(annotations) = annotations.as_object_mut() {
+        annotations.insert(names::PRUNE.to_owned(), "false".into());
+        annotations.remove(names::REPLACE);
+    }
+}

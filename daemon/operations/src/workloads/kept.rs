@@ -1,0 +1,159 @@
+//! The data that agents have reported to the log: what no copy uses any more, and what keeps a
+//! workload from failing over by itself.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde::Serialize;
+use verbund_model::resource::{
+    Cluster, CopyRole, FailoverAuthority, Millis, Placement, Site, StoredData, StoredObject, Usage,
+};
+use verbund_model::view::Kind;
+use verbund_model::{ClusterName, OrgName, WorkloadName};
+use verbund_texts::{listed, t};
+
+use crate::cache::lists::Lists;
+
+/// The kind of a volume claim.
+pub const CLAIM: &str = "PersistentVolumeClaim";
+
+/// The kept objects of a workload in one cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct KeptData {
+    pub workload: WorkloadName,
+    pub cluster: ClusterName,
+    pub objects: Vec<StoredObject>,
+    pub bytes: u64,
+    /// The time since which the oldest object is kept.
+    pub since: Millis,
+}
+
+impl KeptData {
+    /// Returns `None` if nothing is kept.
+    #[must_use]
+    pub fn of(row: &StoredData) -> Option<Self> {
+        let objects: Vec<StoredObject> = row.with_usage(Usage::Kept).cloned().collect();
+        Some(Self {
+            workload: row.workload.clone(),
+            cluster: row.cluster.clone(),
+            bytes: objects.iter().map(|object| object.bytes).fold(0, u64::saturating_add),
+            since: row.kept_since?,
+            objects,
+        })
+    }
+}
+
+/// A workload whose automatic failover would wait for its owner.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct LocalClaims {
+    pub workload: WorkloadName,
+    pub cluster: ClusterName,
+    pub claims: Vec<String>,
+}
+
+impl LocalClaims {
+    /// Returns the claims that a failover would leave in the row's cluster, if there are any.
+    #[must_use]
+    pub fn of(
+        row: &StoredData,
+        placement: &Placement,
+        failover: FailoverAuthority,
+    ) -> Option<Self> {
+        let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
+        let claims: Vec<String> =
+            row.with_usage(Usage::Local).map(|one| one.name.clone()).collect();
+
+        let waits = failover.is_automatic()
+            && !claims.is_empty()
+            && active.any(|copy| copy.cluster == row.cluster);
+        waits.then(|| Self { workload: row.workload.clone(), cluster: row.cluster.clone(), claims })
+    }
+
+    /// Describes why the workload would wait, and how to change that.
+    #[must_use]
+    pub fn text(&self) -> String {
+        t!(
+            "data-local-waits",
+            workload = self.workload.as_str(),
+            cluster = self.cluster.as_str(),
+            claims = listed(&self.claims)
+        )
+    }
+}
+
+/// The reported data that concerns the reader's organisation. None of it needs attention.
+#[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Stored {
+    /// Kept data of its workloads, and in its clusters. The oldest comes first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub kept_data: Vec<KeptData>,
+    /// Only those of its own workloads.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub local_claims: Vec<LocalClaims>,
+}
+
+impl Stored {
+    /// Reads only the node's own state. Leaves out what cannot be read.
+    pub async fn read(lists: &impl Lists) -> Self {
+        // An older daemon does not know this kind.
+        let rows = lists.all_typed::<StoredData>(Kind::StoredData).await.unwrap_or_default();
+        if rows.is_empty() {
+            return Self::default();
+        }
+        let Some(own) = lists.own_organisation().await else { return Self::default() };
+
+        let operated = clusters_of(lists, &own).await;
+        let concerns =
+            |row: &&Arc<StoredData>| row.organisation == own || operated.contains(&row.cluster);
+        let mut kept_data: Vec<KeptData> =
+            rows.iter().filter(concerns).filter_map(|row| KeptData::of(row)).collect();
+        kept_data.sort_by_key(|kept| kept.since);
+
+        let local: Vec<&StoredData> = rows
+            .iter()
+            .filter(|row| row.organisation == own && row.with_usage(Usage::Local).next().is_some())
+            .map(|row| &**row)
+            .collect();
+        Self { kept_data, local_claims: local_claims(lists, &local).await }
+    }
+}
+
+async fn clusters_of(lists: &impl Lists, organisation: &OrgName) -> BTreeSet<ClusterName> {
+    let mut sites = lists.all_typed::<Site>(Kind::Site).await.unwrap_or_default();
+    sites.retain(|site| site.organisation == *organisation);
+
+    let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await.unwrap_or_default();
+    let own = clusters.iter().filter(|cluster| sites.iter().any(|site| site.name == cluster.site));
+    own.map(|cluster| cluster.name.clone()).collect()
+}
+
+async fn local_claims(lists: &impl Lists, rows: &[&StoredData]) -> Vec<LocalClaims> {
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    let workloads = lists.parts(Kind::Workload, &["failover"]).await.unwrap_or_default();
+    let placements = lists.all_typed::<Placement>(Kind::Placement).await.unwrap_or_default();
+
+    let of_row = |row: &&StoredData| {
+        let workload = workloads.iter().find(|one| one.metadata.name == row.workload.as_str())?;
+        let failover = serde_json::from_value(workload.spec["failover"].clone()).ok()?;
+        LocalClaims::of(row, placements.iter().find(|one| one.workload == row.workload)?, failover)
+    };
+    rows.iter().filter_map(of_row).collect()
+}
+
+/// Returns the reports about one workload, also a deleted one. Returns none if they cannot be read.
+pub async fn rows_of(lists: &impl Lists, workload: &WorkloadName) -> Vec<Arc<StoredData>> {
+    let selector = format!("spec.workload={workload}");
+    let fits = |row: &StoredData| row.workload == *workload;
+    lists.selected(Kind::StoredData, &selector, fits).await.unwrap_or_default()
+}
+
+/// Returns the command that deletes a workload's kept data. Name only a cluster without a copy: at a
+/// standby, the command would give up its database or its files.
+#[must_use]
+pub fn delete_command(workload: &WorkloadName, cluster: Option<&ClusterName>) -> String {
+    let option = cluster.map(|cluster| format!(" --cluster {cluster}")).unwrap_or_default();
+    format!("verbund delete data {workload}{option}")
+}
