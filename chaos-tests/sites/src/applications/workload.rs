@@ -79,6 +79,12 @@ impl<'a> Workload<'a> {
                 }
             }
             ensure!(left.is_empty(), "a namespace is left: {left:?}");
+
+            // While the log lists data, the next deployment inherits its secrets and its place.
+            for member in self.members() {
+                let row = format!("{}.{}", self.name, self.cluster_name(member)?);
+                ensure!(self.get(&["stored-data", &row]).is_err(), "the log still lists {row}");
+            }
             Ok(())
         })
         .await

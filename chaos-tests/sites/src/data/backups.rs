@@ -223,6 +223,22 @@ async fn restore(
     });
     let rows = rows.await?;
 
-    trial.run(&["delete", "workload", RESTORED, "--accept", "data-loss", "--yes"])?;
+    delete_restored(trial).await?;
     Ok(rows)
+}
+
+/// Frees the volumes of the restored database at both sites, because later cases need them.
+async fn delete_restored(trial: &Trial) -> Result<()> {
+    // A cluster may need more time to remove a namespace than the command waits.
+    let said = trial.say(&["delete", "workload", RESTORED, "--accept", "data-loss", "--yes"])?;
+    if said.code == 0 {
+        return Ok(());
+    }
+    ensure!(said.code == 7, "cannot delete {RESTORED}: {said:?}");
+
+    until("the deletion of the restored database", async || {
+        ensure!(trial.get(&["workloads", RESTORED]).is_err(), "its workload has not stopped");
+        trial.run(&["delete", "data", RESTORED, "--yes"]).map(drop)
+    })
+    .await
 }

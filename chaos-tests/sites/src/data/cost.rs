@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use verbund_kit::bench::render;
 
 use super::case::Outcome;
 use super::database::Database;
 use super::trial::{Roles, Trial};
+use super::workload::NAME;
 use crate::operator::until;
 
 /// Delays between the sites, in milliseconds in each direction.
@@ -50,8 +51,25 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
 
     set_delay(trial, roles, 0).await?;
     database.sql(&["DROP DATABASE bench"]).await?;
+    delete_second_database(trial, &database).await?;
+
     let head = ["", "1 client: ms", "per second", "10 clients: ms", "per second"];
     Ok(Outcome { reported: render("Transactions of pgbench", &head, &lines), ..Outcome::default() })
+}
+
+/// Deletes the `Cluster` without a standby. Otherwise it would be kept, and run during later cases.
+async fn delete_second_database(trial: &mut Trial, database: &Database) -> Result<()> {
+    trial.change(trial.document(1)).await?;
+
+    // The command finds nothing to delete until the agent has the new manifests.
+    let claim = format!("persistentvolumeclaim/{ALONE}-1");
+    until("the deletion of the database without a standby", async || {
+        trial.run(&["delete", "data", NAME, "--yes"])?;
+        let left = database.kubectl(&["get", &claim, "--ignore-not-found"]).await?;
+        ensure!(left.trim().is_empty(), "{left}");
+        Ok(())
+    })
+    .await
 }
 
 async fn set_delay(trial: &mut Trial, roles: Roles, millis: u64) -> Result<()> {
