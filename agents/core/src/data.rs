@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::WorkloadName;
-use verbund_model::resource::Usage;
+use verbund_model::resource::{StoredObject, Usage};
 
 use crate::facts::Facts;
 use crate::names;
@@ -51,6 +51,14 @@ pub struct DataObject {
     /// does not know.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub usage: Option<Usage>,
+}
+
+impl DataObject {
+    /// Returns `Kind/name`.
+    #[must_use]
+    pub fn id(&self) -> String {
+        StoredObject::id_of(&self.kind, &self.name)
+    }
 }
 
 impl WorkloadData {

@@ -6,7 +6,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use verbund_model::resource::{ApiKind, Postgres, Replication};
+use verbund_model::resource::{ApiKind, Postgres, Replication, StoredObject};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::object::{Object, ObjectKey, Origin};
@@ -53,12 +53,6 @@ impl Clearing {
     pub const fn of_everything(workload: WorkloadName, cluster: ClusterName, epoch: u64) -> Self {
         Self { workload, cluster, epoch, objects: Vec::new() }
     }
-
-    /// Returns an object as [`Self::objects`] names it.
-    #[must_use]
-    pub fn name_of(kind: &str, name: &str) -> String {
-        format!("{kind}/{name}")
-    }
 }
 
 /// The permission to delete one object.
@@ -84,7 +78,7 @@ impl Deletion {
     #[must_use]
     pub fn ordered(order: &Clearing, key: ObjectKey) -> Option<Self> {
         let is_named = order.objects.is_empty()
-            || order.objects.contains(&Clearing::name_of(&key.kind.kind, &key.name));
+            || order.objects.contains(&StoredObject::id_of(&key.kind.kind, &key.name));
         let namespace = if key.is_namespace() { Some(&key.name) } else { key.namespace.as_ref() };
         let is_within = namespace.is_none_or(|namespace| namespace == order.workload.as_str());
 

@@ -98,7 +98,7 @@ pub use mirror::{Mirror, MirrorAnswers, MirrorNeeds};
 pub use object::{Object, ObjectKey, Origin, Scope, Scopes};
 pub use observed::{NamespaceState, Observed, ObservedCopy, ObservedObject, ObservedPod, Since};
 pub use question::{AgentAnswer, Question};
-pub use reconcile::{Given, Right, keys, reconcile};
+pub use reconcile::{Given, Right, is_handed_over, keys, reconcile};
 pub use render::Context;
 pub use rollout::Rollout;
 pub use settings::{PullPolicy, Settings};

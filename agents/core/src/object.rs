@@ -52,7 +52,8 @@ impl ObjectKey {
     }
 
     /// Returns the kind that a body names.
-    pub(crate) fn kind_of(body: &Value) -> ApiKind {
+    #[must_use]
+    pub fn kind_of(body: &Value) -> ApiKind {
         let text = |field: &str| body[field].as_str().unwrap_or_default();
         Self::new(text("apiVersion"), text("kind"), None, "").kind
     }

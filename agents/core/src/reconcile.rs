@@ -112,7 +112,8 @@ pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
 
 /// Returns true if the cluster's operator has given a namespace the workload's label, and no agent
 /// has written to it yet.
-fn is_handed_over(namespace: &serde_json::Value) -> bool {
+#[must_use]
+pub fn is_handed_over(namespace: &serde_json::Value) -> bool {
     let metadata = &namespace["metadata"];
     metadata["labels"][names::FENCE].is_null() && metadata["annotations"][names::APPLIED].is_null()
 }

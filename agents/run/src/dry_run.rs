@@ -9,7 +9,7 @@ use verbund_agent_core::dry_run::{BEING_REMOVED, ToTry, closed_namespace, object
 use verbund_agent_core::postgres::{Database, Seen};
 use verbund_agent_core::{
     Context, Deletion, Driver, Facts, MirrorAnswers, MirrorNeeds, NamespaceState, Object, Owner,
-    ServerDryRun, TriedObject, TryOutcome, base, keys,
+    ServerDryRun, TriedObject, TryOutcome, base, is_handed_over, keys,
 };
 use verbund_model::WorkloadName;
 
@@ -58,7 +58,8 @@ async fn tried<D: Driver>(
 
     match &observed.namespace {
         NamespaceState::Ours(namespace) => {
-            if Facts::read(&namespace.live).owner(&copy, target.federation) != Owner::Copy {
+            let owner = Facts::read(&namespace.live).owner(&copy, target.federation);
+            if owner != Owner::Copy && !is_handed_over(&namespace.live) {
                 return Err(format!(
                     "the namespace {name} holds data of another organisation or federation"
                 ));

@@ -7,7 +7,7 @@ use crate::desk::{Fixture, LEASE_MILLIS, copy, deployment, guarded, name, worklo
 use serde_json::Value;
 use verbund_agent::AgentError;
 use verbund_agent_core::{
-    Clearing, DesiredRole, Driver as _, ObjectKey, ServerDryRun, TryOutcome, names,
+    Clearing, DesiredRole, Driver as _, Object, ObjectKey, Origin, ServerDryRun, TryOutcome, names,
 };
 use verbund_lease::{Denied, Epoch, Incarnation, Nonce, Question};
 use verbund_model::Command;
@@ -205,6 +205,34 @@ async fn dry_run_leaves_nothing_in_the_cluster() {
     assert!(tried(of("b", "alpha", &bodies)).await.unwrap_err().contains("about to start here"));
     assert!(!fixture.cluster.has(&name("b")));
     drop(agent);
+}
+
+#[tokio::test(start_paused = true)]
+async fn dry_run_uses_a_namespace_of_others_only_after_its_handover() {
+    let (fixture, bodies) = (Fixture::new(), [deployment("")]);
+    fixture.want([copy("a", PARALLEL, DesiredRole::Active, 1, &bodies)]);
+    let (agent, answering) = fixture.start_with_answering();
+    fixture.until(|f| f.serving("a") == Some(1)).await;
+    agent.abort();
+
+    let driver = Arc::new(fixture.cluster.clone());
+    let key = ObjectKey::new("v1", "Namespace", None, "a");
+    let asked =
+        ServerDryRun { cluster: "alpha".parse().unwrap(), workload: workload("a", &bodies) };
+
+    let body = serde_json::json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": {
+        "name": "a", "labels": { names::WORKLOAD: "a" },
+        "annotations": { names::ORGANISATION: "other", names::ORPHAN: "true" },
+    } });
+    let mut namespace = Object::seal(key, Origin::Base, body.clone());
+    driver.apply(&name("a"), &namespace).await.unwrap();
+    let refusal = answering.dry_run(&driver, asked.clone()).await.unwrap_err();
+    assert!(refusal.contains("another organisation"), "{refusal}");
+
+    // The cluster's operator removes the marks of the earlier agent.
+    namespace.body = body;
+    driver.apply(&name("a"), &namespace).await.unwrap();
+    assert!(!answering.dry_run(&driver, asked).await.unwrap().is_empty());
 }
 
 #[tokio::test(start_paused = true)]

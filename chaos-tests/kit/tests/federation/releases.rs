@@ -317,5 +317,17 @@ async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()>
 
     team.expect("close change freigabe", 0, "")?;
     first.expect(&team.release("start=3", "--wait")?, 8, "--covers releases")?;
+    job_deletes_no_data(&team, &first)
+}
+
+fn job_deletes_no_data(team: &Team, job: &Job) -> Result<()> {
+    let mut storing = workload("kfz-test-1", "start=1", "test");
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" },
+        "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Mi" } } } });
+    storing["spec"]["manifests"][1] = claim;
+    team.expect(&format!("apply {} --wait", team.file(&[storing])?), 0, "created")?;
+
+    job.expect("delete workload kfz-test-1 --accept data-loss --yes", 1, "needs a personal key")?;
+    job.expect("delete workload kfz-test-1 --yes", 0, "is kept")?;
     Ok(())
 }

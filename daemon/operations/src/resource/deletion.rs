@@ -26,6 +26,8 @@ pub struct Preview {
     command: Command,
     /// The workload whose data is deleted, too.
     erased: Option<WorkloadName>,
+    /// True if an earlier run has deleted the workload, but not its data.
+    is_deleted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,21 +94,47 @@ pub async fn preview(
     accepted: &[Loss],
 ) -> Result<Preview, Failure> {
     let command = command(kind, name)?;
-    let (mut risks, mut erased) = (Vec::new(), None);
+    let (mut risks, mut erased, mut is_deleted) = (Vec::new(), None, false);
 
     match &command {
-        Command::DeleteWorkload { name } => {
-            erased = accepted.contains(&Loss::DataLoss).then(|| name.clone());
-            if erased.is_none() {
-                data::check_outlives_deletion(client, name).await?;
+        Command::DeleteWorkload { name } if accepted.contains(&Loss::DataLoss) => {
+            let workload = client.named::<Workload>(Kind::Workload, name.as_str()).await?;
+            let copies = data::of_members(client, data::everywhere(client, name).await?).await?;
+            let stored = stored(name, &copies, true);
+            if workload.is_none() && stored.is_none() {
+                return Err(super::none(kind, name.as_str()));
             }
+            check_may_erase(client, name, &copies)?;
+
+            risks.extend(runs(client, name).await?.into_iter().chain(stored));
+            (erased, is_deleted) = (Some(name.clone()), workload.is_none_or(|one| one.deleting));
+        }
+        Command::DeleteWorkload { name } => {
+            data::older::check_outlives_deletion(client, name).await?;
             risks.extend(runs(client, name).await?);
-            risks.extend(stored(client, name, erased.is_some()).await);
+
+            // The data stays, so the deletion does not depend on this list.
+            let copies = data::everywhere(client, name).await.unwrap_or_default();
+            risks.extend(stored(name, &copies, false));
         }
         Command::DeleteCatalogueEntry { name } => risks.extend(open_orders(client, name).await),
         _ => {}
     }
-    Ok(Preview { what: format!("{}/{name}", kind.plural()), risks, command, erased })
+    Ok(Preview { what: format!("{}/{name}", kind.plural()), risks, command, erased, is_deleted })
+}
+
+/// Fails if the caller could delete the workload, but not its data.
+fn check_may_erase(
+    client: &Client,
+    name: &WorkloadName,
+    copies: &[data::CopyData],
+) -> Result<(), Failure> {
+    let mut found = copies.iter().flat_map(|copy| copy.found.iter().flatten());
+    if client.is_signed_in() && found.any(data::has_data) {
+        let remedy = t!("erase-needs-key-remedy", command = kept::delete_command(name, None));
+        return Err(Failure::new(t!("erase-needs-key", workload = name.as_str())).remedy(remedy));
+    }
+    Ok(())
 }
 
 /// Deletes the resource. Fails if `version` is given, and the resource has another one.
@@ -118,13 +146,8 @@ pub async fn submit(
 ) -> Result<Accepted, SubmitError<Risk>> {
     action::check(&preview.risks, accepted)?;
 
-    // An earlier run may have ended between the workload and its data.
-    if let Some(name) = preview.erased.as_ref().filter(|_| preview.has_data())
-        && client
-            .named::<Workload>(Kind::Workload, name.as_str())
-            .await?
-            .is_none_or(|one| one.deleting)
-    {
+    // A version also protects the data, so the log must check it.
+    if preview.is_deleted && version.is_none() {
         return Ok(Accepted::Unchanged { version: 0 });
     }
 
@@ -143,8 +166,10 @@ pub async fn erase(client: &Client, preview: &Preview) -> Result<Vec<ClusterName
 }
 
 impl Preview {
-    fn has_data(&self) -> bool {
-        self.risks.iter().any(|risk| matches!(risk, Risk::Data { .. }))
+    /// Returns true if [`erase`] must wait until the workload has stopped.
+    #[must_use]
+    pub fn waits_for_stop(&self) -> bool {
+        self.erased.is_some() && self.risks.iter().any(|risk| matches!(risk, Risk::Runs { .. }))
     }
 
     /// Names the deletion in messages about it.
@@ -164,19 +189,20 @@ async fn runs(client: &Client, name: &WorkloadName) -> Result<Option<Risk>, Fail
     Ok(Some(Risk::Runs { workload: name.clone(), copies }))
 }
 
-async fn stored(client: &Client, name: &WorkloadName, is_deleted: bool) -> Option<Risk> {
+fn stored(name: &WorkloadName, copies: &[data::CopyData], is_deleted: bool) -> Option<Risk> {
     let line = |copy: &data::CopyData| {
         let found = copy.found.iter().flatten().find(|found| data::has_data(found));
         let objects = match found {
             Some(found) => listed(found.objects.iter().map(data::named)),
-            None if copy.failed.is_some() && copy.role.is_some() => t!("delete-data-unknown"),
+            None if copy.failed.is_some() && (is_deleted || copy.role.is_some()) => {
+                t!("delete-data-unknown")
+            }
             None => return None,
         };
         Some(format!("{}: {objects}", copy.cluster))
     };
 
-    let objects: Vec<String> =
-        data::everywhere(client, name).await.ok()?.iter().filter_map(line).collect();
+    let objects: Vec<String> = copies.iter().filter_map(line).collect();
     (!objects.is_empty()).then(|| Risk::Data { workload: name.clone(), objects, is_deleted })
 }
 

@@ -4,29 +4,36 @@
 pub mod clearing;
 pub mod erasing;
 mod files;
+pub(crate) mod older;
 
-use std::collections::BTreeSet;
-
-use verbund_agent_core::{DataObject, Question, WorkloadData};
+use verbund_agent_core::deletion::may_own_data;
+use verbund_agent_core::{DataObject, Question, WorkloadData, claims};
 use verbund_api::ProblemKind;
 use verbund_api::wire::{Answers, CopyFound};
 use verbund_client::failure::Failure;
-use verbund_client::{Client, now};
-use verbund_machine::STORED_DATA;
-use verbund_model::resource::Usage;
-use verbund_model::{ClusterName, SiteName, WorkloadName};
-use verbund_texts::{age, listed, t};
+use verbund_client::{Client, now, read_all};
+use verbund_model::resource::{Cluster, Usage, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{ClusterName, WorkloadName};
+use verbund_texts::{age, t};
 
 use super::kept::CLAIM;
 use super::query;
+use crate::members::former::Former;
 
 /// The answer of one cluster.
 pub type CopyData = CopyFound<WorkloadData>;
 
-/// Returns the workload's data on each cluster where it may have left some. Fails with a translated
-/// message if that is not known.
-pub async fn everywhere(client: &Client, workload: &WorkloadName) -> Result<Vec<CopyData>, String> {
-    Ok(ask(client, workload, None).await?.copies)
+/// Returns the workload's data on each cluster where it may have left some, and nothing for a name
+/// that never had a workload. So a failure never means that there is no data.
+pub async fn everywhere(
+    client: &Client,
+    workload: &WorkloadName,
+) -> Result<Vec<CopyData>, Failure> {
+    match ask(client, workload, None).await {
+        Err(failure) if failure.kind() == Some(ProblemKind::NotFound) => Ok(Vec::new()),
+        answers => Ok(answers?.copies),
+    }
 }
 
 /// Returns the workload's data on one cluster, if there is any. Fails with a translated message if
@@ -36,7 +43,11 @@ pub async fn at(
     workload: &WorkloadName,
     cluster: &ClusterName,
 ) -> Result<Option<WorkloadData>, String> {
-    taken(ask(client, workload, Some(cluster)).await?)
+    taken(
+        ask(client, workload, Some(cluster))
+            .await
+            .map_err(|failure| failure.problem().to_owned())?,
+    )
 }
 
 /// Asks with the usage of objects. Daemons and agents of earlier releases answer only without it.
@@ -44,28 +55,24 @@ async fn ask(
     client: &Client,
     workload: &WorkloadName,
     cluster: Option<&ClusterName>,
-) -> Result<Answers<WorkloadData>, String> {
+) -> Result<Answers<WorkloadData>, Failure> {
     let ask = async |question| client.ask_agents::<WorkloadData>(&question, cluster).await;
     let is_older =
         |copy: &CopyData| copy.failed.as_ref().is_some_and(|failed| failed.reason == "older");
 
-    let new = match ask(Question::Stored(workload.clone()))
-        .await
-        .map_err(|failure| failure.to_string())?
-    {
+    let new = match ask(Question::Stored(workload.clone())).await? {
         Ok(answers) if !answers.copies.iter().any(is_older) => return Ok(answers),
         Ok(answers) => answers.copies,
-        Err(error) if query::is_gone(&error) => return Err(error.to_string()),
+        Err(error) if query::is_gone(&error) => return Err(query::failure(error, workload)),
         Err(_) => Vec::new(),
     };
 
-    let mut answers = match ask(Question::Data(workload.clone())).await {
-        Ok(Ok(answers)) => answers,
-        Ok(Err(error)) if error.kind() == Some(ProblemKind::NoSuchPath) => {
-            return Err(t!("data-older-daemon"));
+    let mut answers = match ask(Question::Data(workload.clone())).await? {
+        Ok(answers) => answers,
+        Err(error) if error.kind() == Some(ProblemKind::NoSuchPath) => {
+            return Err(Failure::new(t!("data-older-daemon")));
         }
-        Ok(Err(error)) => return Err(error.to_string()),
-        Err(failure) => return Err(failure.to_string()),
+        Err(error) => return Err(query::failure(error, workload)),
     };
     for better in new.into_iter().filter(|copy| copy.failed.is_none()) {
         if let Some(copy) = answers.copies.iter_mut().find(|copy| copy.cluster == better.cluster) {
@@ -76,7 +83,7 @@ async fn ask(
 }
 
 /// Returns the answer of the only cluster that was asked.
-pub fn taken(answers: Answers<WorkloadData>) -> Result<Option<WorkloadData>, String> {
+fn taken(answers: Answers<WorkloadData>) -> Result<Option<WorkloadData>, String> {
     let Some(copy) = answers.copies.into_iter().next() else { return Ok(None) };
     match copy.failed {
         Some(failed) => Err(failed.detail),
@@ -84,36 +91,39 @@ pub fn taken(answers: Answers<WorkloadData>) -> Result<Option<WorkloadData>, Str
     }
 }
 
-/// Fails if a daemon of an earlier release would delete the workload's data together with it.
-pub async fn check_outlives_deletion(
+/// Leaves out the missing answers that nobody must wait for: of former members, and of clusters
+/// that never had an agent. Any other cluster may have data, even without a report in the log,
+/// because a recovery may have dropped that.
+pub(crate) async fn of_members(
     client: &Client,
-    workload: &WorkloadName,
-) -> Result<(), Failure> {
-    let formats = client.formats().await.ok().filter(|formats| formats.switched_on < STORED_DATA);
-    let nodes = formats.map(|formats| formats.nodes).unwrap_or_default();
-    let is_old = |site: &SiteName| {
-        nodes
-            .iter()
-            .any(|node| node.site == *site && node.known.is_some_and(|known| known < STORED_DATA))
-    };
-    if !nodes.iter().any(|node| is_old(&node.site)) {
-        return Ok(());
+    mut copies: Vec<CopyData>,
+) -> Result<Vec<CopyData>, Failure> {
+    if copies.iter().all(|copy| copy.failed.is_none()) {
+        return Ok(copies);
     }
 
-    let is_at_risk = |copy: &&CopyData| {
-        let mut objects = copy.found.iter().flatten().flat_map(|data| &data.objects);
-        let is_unknown = copy.failed.is_some() && copy.role.is_some();
-        is_old(&copy.site) && (is_unknown || objects.any(|one| one.kind == CLAIM))
-    };
-    let copies = everywhere(client, workload).await.unwrap_or_default();
-    let sites: BTreeSet<&SiteName> =
-        copies.iter().filter(is_at_risk).map(|copy| &copy.site).collect();
-    if sites.is_empty() {
-        return Ok(());
-    }
+    let former = Former::read(client).await?;
+    let mut clusters: Vec<Cluster> = read_all(client, Kind::Cluster).await?;
+    clusters.retain(|one| one.observation.is_some() && !former.sites.contains(&one.site));
 
-    let problem = t!("delete-older-site", workload = workload.as_str(), sites = listed(sites));
-    Err(Failure::usage(problem).remedy(t!("delete-older-site-remedy")))
+    let is_expected = |copy: &CopyData| {
+        copy.role.is_some() || clusters.iter().any(|one| one.name == copy.cluster)
+    };
+    copies.retain(|copy| copy.failed.is_none() || is_expected(copy));
+    Ok(copies)
+}
+
+/// Returns true if the workload's document asks for storage, or has an object that may own some.
+pub(crate) fn declares_volumes(Workload { spec, .. }: &Workload) -> bool {
+    spec.data.is_some()
+        || spec.requirements.amounts.storage_bytes > 0
+        || !claims::of(spec).is_empty()
+        || spec.manifests.iter().any(|manifest| may_own_data(&manifest.to_value()))
+}
+
+/// Returns true if the cluster has answered with a claim.
+pub(crate) fn has_claim(copy: &CopyData) -> bool {
+    copy.found.iter().flatten().flat_map(|data| &data.objects).any(|object| object.kind == CLAIM)
 }
 
 /// Returns true if no copy uses the object.

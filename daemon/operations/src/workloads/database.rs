@@ -62,11 +62,6 @@ pub fn lag(lag: Option<Lag>, now: Millis) -> String {
     }
 }
 
-fn kind_of(object: &Value) -> ApiKind {
-    let text = |field: &str| object[field].as_str().unwrap_or_default();
-    ObjectKey::new(text("apiVersion"), text("kind"), None, "").kind
-}
-
 /// Returns the kinds in the manifests that only an operator can provide, without those that the
 /// manifests define.
 pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
@@ -79,7 +74,7 @@ pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
     let is_needed = |kind: &ApiKind| {
         kind.group.contains('.') && !objects.iter().any(|object| defines(object, kind))
     };
-    objects.iter().map(kind_of).filter(is_needed).collect()
+    objects.iter().map(ObjectKey::kind_of).filter(is_needed).collect()
 }
 
 /// Makes the planner check the version of CloudNativePG. A database that an earlier release applied

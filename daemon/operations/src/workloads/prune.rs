@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use verbund_agent_core::claims;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource, read_all};
 use verbund_identity::Precondition;
@@ -14,7 +13,6 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, WorkloadName};
 use verbund_texts::t;
 
-use crate::action::Loss;
 use crate::workloads::apply::{RequestedChanges, check_stage, unread};
 use crate::workloads::data::{self, CopyData};
 
@@ -44,7 +42,8 @@ pub fn pattern(text: &str) -> Result<String, String> {
 
 /// Returns the workloads that match a pattern and are not in the documents. Only the organisations
 /// of the documents' workloads count, and workloads of orders never. Changes nothing. Fails if the
-/// document of such a workload is below one of the folders in `paths`.
+/// document of such a workload is below one of the folders in `paths`, or if an older daemon may
+/// delete its data.
 pub async fn preview(
     client: &Client,
     patterns: &[String],
@@ -88,7 +87,11 @@ pub async fn preview(
     let mut surplus = Vec::new();
     for (workload, version) in all {
         check_stage(client, Some(&workload), None)?;
+
         let has_volumes = may_have_volumes(client, &workload).await;
+        if has_volumes {
+            data::older::check_outlives_deletion(client, &workload.name).await?;
+        }
         surplus.push(Surplus { name: workload.name, version, has_volumes });
     }
     Ok(surplus)
@@ -96,16 +99,11 @@ pub async fn preview(
 
 /// Returns false only if the manifests and all agents agree. A claim can outlive its manifest, or be
 /// older than the workload.
-async fn may_have_volumes(client: &Client, Workload { name, spec, .. }: &Workload) -> bool {
-    let has_claim = |copy: &CopyData| {
-        let mut objects = copy.found.iter().flatten().flat_map(|data| &data.objects);
-        copy.failed.is_some() || objects.any(|object| object.kind == "PersistentVolumeClaim")
-    };
+async fn may_have_volumes(client: &Client, workload: &Workload) -> bool {
+    let has_none = |copy: &CopyData| copy.failed.is_none() && !data::has_claim(copy);
 
-    spec.data.is_some()
-        || spec.requirements.amounts.storage_bytes > 0
-        || !claims::of(spec).is_empty()
-        || !data::everywhere(client, name).await.is_ok_and(|all| !all.iter().any(has_claim))
+    data::declares_volumes(workload)
+        || !data::everywhere(client, &workload.name).await.is_ok_and(|all| all.iter().all(has_none))
 }
 
 /// Fails with each file below the folders that still describes one of the workloads.
@@ -126,12 +124,7 @@ fn check_gone(paths: &[PathBuf], workloads: &[&str]) -> Result<(), Failure> {
 pub async fn submit(
     client: &Client,
     all: &[Surplus],
-    accepted: &[Loss],
 ) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
-    for one in all.iter().filter(|one| one.has_volumes && !accepted.contains(&Loss::DataLoss)) {
-        data::check_outlives_deletion(client, &one.name).await?;
-    }
-
     let delete = |Surplus { name, version, .. }: &Surplus| Change {
         about: t!("about-delete", what = format!("{}/{name}", Kind::Workload.plural())),
         command: Command::DeleteWorkload { name: name.clone() },

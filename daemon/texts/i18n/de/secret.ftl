@@ -127,6 +127,7 @@ generated-outside = { $workload }: { $object } enthält in { $field } den erzeug
 generated-remedy = Den Wert in den Werten des Charts setzen, damit das Chart ihn nicht erzeugt. Verwendet das Fachverfahren ihn schon, steht er im Secret in seinem Cluster.
 generated-lost = { $workload } hat auf { $clusters } aufbewahrte Daten, aber das Log enthält die erzeugten Werte von { $keys } nicht mehr. Neue würden die Passwörter überschreiben, die diese Daten öffnen
 generated-lost-remedy = Um die Daten zu verwenden, die Werte aus dem Secret in diesem Cluster lesen und in den Werten des Charts setzen. Um leer zu beginnen, zuerst ausführen: { $command }. Mit --renew-secrets werden die Werte trotzdem überschrieben.
+generated-lost-unasked = Falls es aufbewahrte Daten gibt, öffnen die neuen Werte von { $keys } sie nicht ({ $reason }).
 generated-lost-unknown = Ob { $workload } auf { $clusters } aufbewahrte Daten hat, lässt sich nicht prüfen. Falls ja, öffnen die neuen Werte von { $keys } sie nicht.
 generated-unknown = --renew-secrets: Kein Chart in den Dateien erzeugt { $key }. Erzeugte Werte: { $known }
 secret-typed = die eingegebenen Werte

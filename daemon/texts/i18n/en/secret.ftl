@@ -127,6 +127,7 @@ generated-outside = { $workload }: { $object } has the generated value of { $key
 generated-remedy = Set the value in the chart's values, so that the chart does not generate it. If the workload already uses it, take it from the Secret in its cluster.
 generated-lost = { $workload } has kept data on { $clusters }, but the log no longer has the generated values of { $keys }. New ones would overwrite the passwords that open this data
 generated-lost-remedy = To use the data, read the values from the Secret in that cluster, and set them in the chart's values. To start empty, first run: { $command }. To overwrite the values anyway, add --renew-secrets.
+generated-lost-unasked = The new values of { $keys } will not open kept data, if there is any ({ $reason }).
 generated-lost-unknown = Cannot check whether { $workload } has kept data on { $clusters }. If it has, the new values of { $keys } will not open it.
 generated-unknown = --renew-secrets: no chart in the files generates { $key }. Generated values: { $known }
 secret-typed = the values that you entered

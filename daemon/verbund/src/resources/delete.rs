@@ -66,6 +66,9 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
     let accepted = deletion::submit(&client, &preview, delete.resource_version, &delete.accept);
     let exit = app.tell(&preview.about(), &accepted.await?, None)?;
 
+    if preview.waits_for_stop() {
+        say(&t!("erase-waits", workload = name.as_str()));
+    }
     for cluster in deletion::erase(&client, &preview).await? {
         say(&t!("clear-done", workload = name.as_str(), cluster = cluster.as_str()));
     }

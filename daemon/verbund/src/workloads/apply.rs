@@ -182,7 +182,7 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     }
     if report.exit == Exit::Ok && !surplus.is_empty() {
         surplus.iter().filter(|one| one.has_volumes).for_each(|one| say(&one.text()));
-        let results = prune::submit(&client, &surplus, &accepted).await?;
+        let results = prune::submit(&client, &surplus).await?;
         report.add(surplus.iter().zip(results).map(|(one, result)| {
             let word = if result.is_ok() {
                 ("deleted", t!("prune-deleted"))

@@ -24,12 +24,12 @@ use crate::app::App;
 /// kept data is taken from the `reported` rows of the log.
 pub fn screen(
     workload: &WorkloadName,
-    found: &Result<Vec<CopyData>, String>,
+    found: &Result<Vec<CopyData>, Failure>,
     reported: &[Arc<StoredData>],
 ) -> String {
     let text = match found {
         Ok(found) => answers(workload, found, reported),
-        Err(reason) => format!("\n{}\n", t!("data-unknown", reason = reason.as_str())),
+        Err(failure) => format!("\n{}\n", t!("data-unknown", reason = failure.problem())),
     };
 
     let has_answered = |cluster: &ClusterName| {
@@ -114,8 +114,7 @@ fn cells(data: &WorkloadData, has_copy: bool, in_log: Option<&StoredData>) -> Ve
 
 /// Describes that an object is kept, and for how long if the log has that.
 fn kept_for(object: &DataObject, in_log: Option<&StoredData>) -> Option<String> {
-    let id = format!("{}/{}", object.kind, object.name);
-    let text = match in_log.and_then(|row| row.kept_times.get(&id)) {
+    let text = match in_log.and_then(|row| row.kept_times.get(&object.id())) {
         Some(since) => t!("data-kept-for", age = age(verbund_client::now().saturating_sub(*since))),
         None => t!("data-kept-now"),
     };
@@ -173,10 +172,17 @@ pub async fn clear_everywhere(
 
     let (mut values, mut texts, mut worst) = (Vec::new(), String::new(), Exit::Ok);
     for one in &preview.clusters {
-        let (value, text, exit) = submit(&client, workload, one).await?;
-        values.push(value);
-        texts += &text;
-        worst = worst.max(exit);
+        match submit(&client, workload, one).await {
+            Ok((value, text, exit)) => {
+                values.push(value);
+                texts += &text;
+                worst = worst.max(exit);
+            }
+            Err(failure) => {
+                failure.report();
+                worst = worst.max(failure.exit());
+            }
+        }
     }
 
     app.output.value(&values, || texts)?;
@@ -271,7 +277,7 @@ mod tests {
             screen(&workload, &Ok(vec![copy("ost-1", json!("active"), json!([]))]), &[]),
             ""
         );
-        assert!(screen(&workload, &Err("no route".to_owned()), &[]).contains("no route"));
+        assert!(screen(&workload, &Err(Failure::new("no route")), &[]).contains("no route"));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Kept data is deleted only on its owner's order, and is gone when that command succeeds.
 
 use serde_json::json;
+use verbund_kit::{Signal, WAIT_TIMEOUT};
 
 use crate::starting_empty::{at, claim, claims, run};
 use crate::two_clusters::{Scene, TestCluster};
@@ -22,15 +23,69 @@ fn claims_are_gone_only_after_the_order() {
 
     assert_ne!(scene.run("bert", "delete data fach --yes").code, 0);
     drop(agent);
-    scene.run("anna", "delete data fach --yes").expect(7);
+    let said = scene.run("anna", "delete data fach --yes").expect(7);
+    assert!(said.err.contains("no order was sent to nord-1"), "{}", said.all());
+    let said = scene.run("anna", "delete workload fach --accept data-loss --yes").expect(7);
+    assert!(said.err.contains("nord-1: unknown"), "{}", said.all());
     assert_eq!(claims(&nord), [json!("new"), json!("old")]);
 
     // The same command finishes the work of one that was interrupted.
     let _agent = scene.agent("nord-1", &nord);
     scene.until("describe workload fach", |said| said.out.contains("no copy"));
+    let outdated = "delete workload fach --resource-version 1 --accept data-loss --yes";
+    scene.run("anna", outdated).expect(1);
+    assert_eq!(claims(&nord).len(), 2);
+
     scene.run("anna", "delete workload fach --accept data-loss --yes").expect(0);
     assert!(claims(&nord).is_empty());
 
     let said = scene.run("anna", "delete data fach --yes").expect(0);
     assert!(said.err.contains("has no kept data"), "{}", said.all());
+    scene.run("anna", "delete data mistyped --yes").expect(1);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn unanswered_order_has_an_unknown_outcome() {
+    let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", false));
+    let _agent = scene.agent("nord-1", &nord);
+    run(&scene, "apply --wait", &at(&["nord"], &[claim("old")])).expect(0);
+    run(&scene, "apply --wait", &at(&["nord"], &[claim("new")])).expect(0);
+
+    let slow = nord.deletions.blocking_lock();
+    let said = scene.run("anna", "delete data fach --cluster nord-1 --yes").expect(7);
+    assert!(said.err.contains("may still delete the data"), "{}", said.all());
+
+    drop(slow);
+    scene.until("describe workload fach", |_| claims(&nord) == [json!("new")]);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn deletion_fails_while_the_claim_stays() {
+    let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", false));
+    let _agent = scene.agent("nord-1", &nord);
+    let workload = at(&["nord"], &[claim("data")]);
+    run(&scene, "apply --wait", &workload).expect(0);
+
+    // The copy cannot stop while its quota cannot change.
+    nord.reject(Some("ResourceQuota"));
+    let line = "--lang en --context anna delete workload fach --accept data-loss --yes";
+    let words: Vec<&str> = line.split(' ').collect();
+    let mut deletion = scene.cli.spawn(&words, &scene.cli.path("deletion.log")).unwrap();
+    scene.until("get placements fach -o json", |said| said.out.contains("\"stopping\""));
+
+    let said = scene.run("anna", "delete data fach --yes").expect(7);
+    assert!(said.err.contains("has not stopped yet"), "{}", said.all());
+
+    // A pipeline applies the workload again before the first command has seen it stop.
+    deletion.signal(Signal::STOP).unwrap();
+    nord.reject(None);
+    scene.until("get workload fach", |said| said.code != 0);
+    run(&scene, "apply --wait", &workload).expect(0);
+    deletion.signal(Signal::CONT).unwrap();
+
+    assert_eq!(deletion.wait(WAIT_TIMEOUT).unwrap().code(), Some(7), "{}", deletion.log_tail());
+    assert!(deletion.log_tail().contains("was applied again"), "{}", deletion.log_tail());
+    assert_eq!(claims(&nord), [json!("data")]);
 }

@@ -43,7 +43,13 @@ impl StoredObject {
     /// Returns `Kind/name`.
     #[must_use]
     pub fn id(&self) -> String {
-        format!("{}/{}", self.kind, self.name)
+        Self::id_of(&self.kind, &self.name)
+    }
+
+    /// Returns the name of an object in the log, and in an order to delete it.
+    #[must_use]
+    pub fn id_of(kind: &str, name: &str) -> String {
+        format!("{kind}/{name}")
     }
 }
 

@@ -55,8 +55,7 @@ fn create(toy: &mut Toy, body: Value) {
 }
 
 fn order(objects: &[&str]) -> Clearing {
-    let objects =
-        objects.iter().map(|name| Clearing::name_of("PersistentVolumeClaim", name)).collect();
+    let objects = objects.iter().map(|name| format!("PersistentVolumeClaim/{name}")).collect();
     Clearing {
         objects,
         ..Clearing::of_everything("wohngeld".parse().unwrap(), "alpha".parse().unwrap(), 1)

@@ -32,6 +32,8 @@ const LAST: usize = SITES - 1;
 const PATIENT: [&str; 6] = ["--lease", "30s", "--margin", "6s", "--unreachable-after", "30s"];
 /// The usual timings.
 const USUAL: [&str; 6] = ["--lease", "8400ms", "--margin", "1600ms", "--unreachable-after", "2s"];
+/// The workload with a claim.
+const STORING: &str = "storing";
 /// How long anything may take on a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
@@ -133,7 +135,16 @@ impl Rollout<'_> {
         let new = self.federation.cli.clone();
         self.step(0, &new).await?;
         update_agent(&new, &mut self.federation.sites[0].clusters[idle])?;
+
+        // Release 0.4, with log format 7, is the last one that deletes claims.
+        let tries_claim = plan(self.federation, &[0, 5])?["switchedOn"] == 7;
+        if tries_claim {
+            refuses_deletion(self.federation, self.old).await?;
+        }
         self.step(1, &new).await?;
+        if tries_claim {
+            new.run(&["--context", "s1", "delete", "workload", STORING, "--yes"])?;
+        }
 
         let has_new_format = knows_newer_format(self.federation)?;
         if has_new_format {
@@ -148,6 +159,11 @@ impl Rollout<'_> {
                 refuses_new_format(self.federation, LAST)?;
             }
             self.step(LAST, &new).await?;
+        }
+
+        if tries_claim {
+            wait_for_claim(self.federation, 1).await?;
+            println!("behind an updated daemon, the earlier agent has kept the claim");
         }
         Ok(has_new_format)
     }
@@ -263,6 +279,24 @@ async fn use_old_client_and_agent(
         until_async(&what, BOUND, look).await.with_context(|| federation.logs())
     };
 
+    apply_at_second_site(federation, old, name, None)?;
+    serves_on(1).await?;
+
+    old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
+    serves_on(0).await?;
+    println!(
+        "the earlier command line applied and deleted {name}, and the earlier agent started and stopped it"
+    );
+    Ok(())
+}
+
+/// Applies a workload through the first site's daemon. `object` is added to its manifests.
+fn apply_at_second_site(
+    federation: &Federation,
+    cli: &UserCli,
+    name: &str,
+    object: Option<Value>,
+) -> Result<()> {
     // A simulated cluster starts no containers, so the sink is never contacted.
     let (mode, sink) = (verbund_sites::Mode::Parallel, (Ipv4Addr::LOCALHOST, 0).into());
     let sample = Sample {
@@ -274,19 +308,38 @@ async fn use_old_client_and_agent(
     };
     let mut document = sample.document();
     document["spec"]["standby"] = Value::Null;
-    document["spec"]["requirements"]["sites"] = json!([site.name]);
-    let file = old.path("mixed.json");
+    document["spec"]["requirements"]["sites"] = json!([federation.sites[1].name]);
+    document["spec"]["manifests"].as_array_mut().context("no manifests")?.extend(object);
+
+    let file = cli.text("mixed.json");
     std::fs::write(&file, document.to_string())?;
+    cli.run(&["--context", "s1", "apply", "-f", &file]).map(drop)
+}
 
-    old.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
-    serves_on(1).await?;
+/// Checks that a workload with a claim is not deleted while its site runs the earlier daemon.
+async fn refuses_deletion(federation: &Federation, old: &UserCli) -> Result<()> {
+    let claim = json!({
+        "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" },
+        "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Mi" } } },
+    });
+    apply_at_second_site(federation, old, STORING, Some(claim))?;
+    wait_for_claim(federation, 0).await?;
 
-    old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
-    serves_on(0).await?;
-    println!(
-        "the earlier command line applied and deleted {name}, and the earlier agent started and stopped it"
-    );
+    let said = federation.cli.say(&["--context", "s1", "delete", "workload", STORING, "--yes"])?;
+    ensure!(said.code == 2 && said.err.contains("--accept data-loss"), "{}", said.all());
+    println!("beside the earlier daemon, a workload with a claim is not deleted");
     Ok(())
+}
+
+/// Waits until the agent lists the claim, and `describe` has this exit code.
+async fn wait_for_claim(federation: &Federation, code: i32) -> Result<()> {
+    let is_listed = || async {
+        let said = federation.cli.say(&["--context", "s1", "describe", "workload", STORING])?;
+        let has_claim = |line: &str| line.contains("Claim data") && line.contains("Bound");
+        ensure!(said.code == code && said.out.lines().any(has_claim), "{}", said.all());
+        Ok(())
+    };
+    until_async("the claim at the earlier agent", BOUND, is_listed).await.map(drop)
 }
 
 fn set_timings(federation: &Federation, timings: &[&str]) -> Result<()> {

@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
+use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_model::resource::{
@@ -15,11 +16,12 @@ use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_texts::t;
 
 use super::files::discarded;
-use super::{at, is_kept, left, named, taken};
+use super::{at, is_kept, left, named};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::members::former::Former;
 use crate::workloads::files::data_copy;
+use crate::workloads::kept::delete_command;
 use crate::workloads::{database, placing, query, unconfirmed};
 
 /// How often to check whether the data is gone.
@@ -150,9 +152,10 @@ pub async fn preview(
         Some(role) => !needs_data(role, replication.as_ref()) && (has_kept_rows || !kept_files),
     };
     if let Some(role) = role.filter(|_| !clears && files.is_none() && !kept_files) {
+        let remedy = t!("clear-wanted-remedy", command = delete_command(workload, None));
         let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
         let problem = t!("clear-wanted", workload = workload, cluster = cluster, role = role);
-        return Err(Failure::new(problem));
+        return Err(Failure::new(problem).remedy(remedy));
     }
 
     let data = if clears { at(client, workload, cluster).await } else { Ok(None) };
@@ -176,7 +179,7 @@ impl Preview {
         data.objects.retain(is_kept);
         // The agent deletes Secrets by itself, once no data needs them.
         let named = data.objects.iter().filter(|object| object.kind != "Secret");
-        clearing.objects = named.map(name_of).collect();
+        clearing.objects = named.map(DataObject::id).collect();
 
         let Clearing { workload, cluster, .. } = clearing.clone();
         let risks = vec![Risk::KeptObjects { workload, cluster, objects: data.objects.clone() }];
@@ -241,8 +244,7 @@ pub async fn submit(
     let Clearing { workload, cluster, .. } = preview.clearing.clone();
 
     for order in preview.orders() {
-        let answers = query::ask(client, &Question::Clear(order), Some(&cluster)).await?;
-        taken(answers).map_err(|reason| unknown(&cluster, reason))?;
+        send(client, order).await?;
     }
     if let Some(what) = preview.files {
         let about = t!("about-discard", workload = workload.as_str(), cluster = cluster.as_str());
@@ -256,6 +258,33 @@ pub async fn submit(
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(Outcome::Begun)
+}
+
+/// Signs an order, and sends it to the agent. Does not wait until the data is gone. If no answer
+/// arrives, the outcome is unknown, because the agent may carry the order out nevertheless.
+pub(crate) async fn send(client: &Client, order: Clearing) -> Result<(), Failure> {
+    let (workload, cluster) = (order.workload.clone(), order.cluster.clone());
+    let unanswered = |reason: &str| {
+        Failure::new(t!("clear-unanswered", cluster = cluster.as_str(), reason = reason))
+            .remedy(t!("clear-look", workload = workload.as_str()))
+            .exit_with(Exit::Unknown)
+    };
+
+    let answers =
+        match query::ask::<WorkloadData>(client, &Question::Clear(order), Some(&cluster)).await {
+            Err(failure) if failure.is_unreachable() || failure.is_passing() => {
+                return Err(unanswered(failure.problem()));
+            }
+            answers => answers?,
+        };
+
+    let Some(failed) = answers.copies.into_iter().find_map(|copy| copy.failed) else {
+        return Ok(());
+    };
+    Err(match failed.reason.as_str() {
+        "silent" | "unreachable" => unanswered(&failed.detail),
+        _ => Failure::new(failed.detail),
+    })
 }
 
 /// Returns true if the cluster is removed or excluded, so that its agent never answers.
@@ -291,7 +320,7 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
 
     let Clearing { workload, cluster, .. } = &preview.clearing;
     if !preview.objects().is_empty() {
-        let is_named = |object: &DataObject| preview.objects().contains(&name_of(object));
+        let is_named = |object: &DataObject| preview.objects().contains(&object.id());
         let found = at(client, workload, cluster).await;
         return found.is_ok_and(|data| !data.iter().flat_map(|data| &data.objects).any(is_named));
     }
@@ -307,10 +336,6 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
         return true;
     }
     at(client, workload, cluster).await == Ok(None)
-}
-
-fn name_of(object: &DataObject) -> String {
-    Clearing::name_of(&object.kind, &object.name)
 }
 
 fn still_stopping(workload: &WorkloadName, copy: &PlacedCopy) -> Failure {

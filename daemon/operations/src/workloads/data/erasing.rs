@@ -4,18 +4,18 @@
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, DataObject};
+use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, read_all};
-use verbund_model::resource::Cluster;
+use verbund_model::resource::{CopyRole, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
-use verbund_texts::{listed, t};
+use verbund_texts::t;
 
 use super::clearing::{self, Outcome};
-use super::{CopyData, has_data, is_kept};
+use super::{CopyData, ask, has_data, is_kept, of_members};
 use crate::action::Loss;
-use crate::members::former::Former;
+use crate::cache::lists::Lists as _;
 use crate::workloads::kept::{CLAIM, delete_command};
 use crate::workloads::placing;
 
@@ -28,46 +28,78 @@ const MAX_ATTEMPTS: u32 = 6;
 /// What would be deleted.
 pub struct Preview {
     pub clusters: Vec<clearing::Preview>,
-    /// The clusters that may have kept data, but do not answer, or do not know what is in use.
-    pub unknown: Vec<ClusterName>,
+    /// The clusters that may have further data.
+    pub unknown: Vec<(ClusterName, Unknown)>,
+}
+
+/// The reason why the kept data of a cluster is not known.
+pub enum Unknown {
+    /// With the translated cause.
+    NoAnswer(String),
+    /// The agent lists claims, but not whether they are in use.
+    NoUsage,
+    /// The data is kept only once the copy has stopped.
+    Stopping,
+}
+
+impl Unknown {
+    fn text(&self) -> String {
+        match self {
+            Self::NoAnswer(cause) => cause.clone(),
+            Self::NoUsage => t!("erase-no-usage"),
+            Self::Stopping => t!("erase-stopping"),
+        }
+    }
 }
 
 impl Preview {
     /// Fails if a cluster may still have kept data.
     pub fn check_complete(&self, workload: &WorkloadName) -> Result<(), Failure> {
-        if self.unknown.is_empty() {
-            return Ok(());
-        }
-        Err(unfinished(workload, t!("erase-unknown", clusters = listed(&self.unknown))))
+        check_nothing_left(workload, &self.unknown_lines())
+    }
+
+    fn unknown_lines(&self) -> Vec<String> {
+        let line = |(cluster, reason): &(ClusterName, Unknown)| {
+            t!("erase-unknown", cluster = cluster.as_str(), reason = reason.text())
+        };
+        self.unknown.iter().map(line).collect()
     }
 }
 
 /// Returns the kept data on each cluster. Data that a copy or a standby uses is never part of it.
+/// Fails for a name that never had a workload.
 pub async fn preview(client: &Client, workload: &WorkloadName) -> Result<Preview, Failure> {
-    let copies = super::everywhere(client, workload).await.map_err(Failure::new)?;
+    // The question is answered from the node's own state. This read brings that up to date.
     let epoch = placing::placement(client, workload).await?.map_or(0, |placement| placement.epoch);
-    let (mut clusters, mut unknown, mut others) = (Vec::new(), Vec::new(), Vec::new());
+    let copies = of_members(client, ask(client, workload, None).await?.copies).await?;
+    let (mut clusters, mut unknown) = (Vec::new(), Vec::new());
 
     for CopyData { cluster, role, found, failed, .. } in copies {
+        let Some(data) = found.into_iter().flatten().next() else {
+            unknown.extend(failed.map(|failed| (cluster, Unknown::NoAnswer(failed.detail))));
+            continue;
+        };
+
         let is_judged = |object: &DataObject| object.usage.is_some() || object.kind != CLAIM;
-        match (role, found.and_then(|found| found.into_iter().next())) {
-            (Some(_), Some(data)) if data.objects.iter().any(is_kept) => {
+        match role {
+            Some(CopyRole::Stopping) if has_data(&data) => {
+                unknown.push((cluster, Unknown::Stopping));
+            }
+            Some(_) if data.objects.iter().any(is_kept) => {
                 let clearing = Clearing::of_everything(workload.clone(), cluster, epoch);
                 clusters.extend(clearing::Preview::of_kept_objects(clearing, data));
             }
-            (Some(_), Some(data)) if !data.objects.iter().all(is_judged) => unknown.push(cluster),
+            Some(_) if !data.objects.iter().all(is_judged) => {
+                unknown.push((cluster, Unknown::NoUsage));
+            }
             // A job may not delete data, and needs no order for an empty namespace.
-            (None, Some(data)) if has_data(&data) || !client.is_signed_in() => {
+            None if has_data(&data) || !client.is_signed_in() => {
                 let found = clearing::preview(client, workload, &cluster, false).await?;
                 clusters.extend(found.filter(|one| !one.has_copy));
             }
-            (Some(_), None) if failed.is_some() => unknown.push(cluster),
-            (None, None) if failed.is_some() => others.push(cluster),
             _ => {}
         }
     }
-
-    unknown.extend(may_have_data(client, others).await?);
     Ok(Preview { clusters, unknown })
 }
 
@@ -78,12 +110,9 @@ pub(crate) async fn after_deletion(
     workload: &WorkloadName,
 ) -> Result<Vec<ClusterName>, Failure> {
     let mut polls = 0..MAX_POLLS;
-    while client.get(Kind::Workload, workload.as_str()).await?.is_some() {
+    while !has_stopped(client, workload).await? {
         if polls.next().is_none() {
-            return Err(unfinished(
-                workload,
-                t!("erase-not-stopped", workload = workload.as_str()),
-            ));
+            return Err(not_stopped(workload));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -92,7 +121,8 @@ pub(crate) async fn after_deletion(
     loop {
         match clear_all(client, workload, &mut cleared).await {
             Ok(()) => return Ok(cleared),
-            Err(failure) if failure.exit() == Exit::Unknown || attempts.next().is_none() => {
+            Err(failure) if failure.exit() == Exit::Unknown => return Err(failure),
+            Err(failure) if attempts.next().is_none() => {
                 return Err(unfinished(workload, failure.problem().to_owned()));
             }
             Err(_) => tokio::time::sleep(POLL_INTERVAL).await,
@@ -105,33 +135,49 @@ async fn clear_all(
     workload: &WorkloadName,
     cleared: &mut Vec<ClusterName>,
 ) -> Result<(), Failure> {
+    // The check follows the preview, so that no order has the epoch of a later workload.
     let preview = preview(client, workload).await?;
-
-    // Somebody may have applied the workload again.
-    for one in preview.clusters.iter().filter(|one| !one.has_copy) {
-        if clearing::submit(client, one, &[Loss::DataLoss]).await? == Outcome::Begun {
-            return Err(unfinished(workload, t!("erase-begun", cluster = one.cluster().as_str())));
-        }
-        cleared.push(one.cluster().clone());
+    if !has_stopped(client, workload).await? {
+        return Err(not_stopped(workload));
     }
-    preview.check_complete(workload)
+
+    // One cluster must not keep the order from the others.
+    let (mut left, mut refusal) = (preview.unknown_lines(), None);
+    for one in &preview.clusters {
+        match clearing::submit(client, one, &[Loss::DataLoss]).await.map_err(Failure::from) {
+            Ok(Outcome::Gone) => cleared.push(one.cluster().clone()),
+            Ok(Outcome::Begun) => left.push(t!("erase-begun", cluster = one.cluster().as_str())),
+            Err(failure) if failure.exit() == Exit::Unknown => {
+                left.push(failure.problem().to_owned());
+            }
+            Err(failure) => refusal = Some(failure),
+        }
+    }
+
+    refusal.map_or_else(|| check_nothing_left(workload, &left), Err)
 }
 
-/// Returns those of the clusters that may have data. A missing report in the log proves nothing,
-/// because a recovery may have dropped it. Clusters of former members never answer again.
-async fn may_have_data(
-    client: &Client,
-    mut names: Vec<ClusterName>,
-) -> Result<Vec<ClusterName>, Failure> {
-    if names.is_empty() {
-        return Ok(names);
+/// Fails with a line for each cluster that may still have data.
+fn check_nothing_left(workload: &WorkloadName, lines: &[String]) -> Result<(), Failure> {
+    if lines.is_empty() {
+        return Ok(());
     }
+    Err(unfinished(workload, lines.join("\n  ")))
+}
 
-    let former = Former::read(client).await?;
-    let mut clusters: Vec<Cluster> = read_all(client, Kind::Cluster).await?;
-    clusters.retain(|one| one.observation.is_some() && !former.sites.contains(&one.site));
-    names.retain(|name| clusters.iter().any(|one| one.name == *name));
-    Ok(names)
+/// Returns true once a deleted workload has no copy left. Fails if it was applied again.
+async fn has_stopped(client: &Client, name: &WorkloadName) -> Result<bool, Failure> {
+    let workload = client.named::<Workload>(Kind::Workload, name.as_str()).await?;
+    if workload.as_ref().is_some_and(|workload| !workload.deleting) {
+        return Err(Failure::new(t!("erase-applied", workload = name.as_str()))
+            .remedy(t!("clear-look", workload = name.as_str()))
+            .exit_with(Exit::Unknown));
+    }
+    Ok(workload.is_none())
+}
+
+fn not_stopped(workload: &WorkloadName) -> Failure {
+    unfinished(workload, t!("erase-not-stopped", workload = workload.as_str()))
 }
 
 fn unfinished(workload: &WorkloadName, problem: String) -> Failure {

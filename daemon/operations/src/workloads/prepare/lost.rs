@@ -35,8 +35,8 @@ impl Keys<'_> {
             return Ok(None);
         }
 
-        // The question also fails for a name that never had a workload.
-        let found = data::everywhere(client, workload).await.unwrap_or_default();
+        let answers = data::everywhere(client, workload).await;
+        let found = answers.as_deref().unwrap_or_default();
         let reported = kept::rows_of(client, workload).await;
         let reported = reported.iter().filter(|row| {
             let answered =
@@ -54,6 +54,10 @@ impl Keys<'_> {
             return Err(Failure::new(text).remedy(t!("generated-lost-remedy", command = command)));
         }
 
+        if let Err(failure) = &answers {
+            return Ok(Some(t!("generated-lost-unasked", keys = keys, reason = failure.problem())));
+        }
+
         let silent = found.iter().filter(|copy| self.are_all_lost && copy.failed.is_some());
         let silent: Vec<_> = silent.map(|copy| &copy.cluster).collect();
         Ok((!silent.is_empty()).then(|| {
@@ -66,7 +70,7 @@ impl Keys<'_> {
         let objects = || copy.found.iter().flatten().flat_map(|data| &data.objects);
         let is_kept = |object: &&DataObject| object.usage == Some(Usage::Kept);
         if self.are_all_lost {
-            return objects().any(|object| object.kind == CLAIM);
+            return data::has_claim(copy);
         }
 
         let is_replaced = |secret: &DataObject| {

@@ -21,6 +21,11 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// The reason why a cluster may have further claims whose content stays there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unchecked {
+    /// The question has reached no cluster.
+    NotAsked {
+        /// Translated.
+        reason: String,
+    },
     NoAnswer {
         cluster: ClusterName,
         /// Translated.
@@ -35,6 +40,7 @@ impl Unchecked {
     #[must_use]
     pub fn text(&self) -> String {
         match self {
+            Self::NotAsked { reason } => t!("data-unknown", reason = reason.as_str()),
             Self::NoAnswer { cluster, reason } => {
                 t!("volumes-unchecked", cluster = cluster.as_str(), reason = reason.as_str())
             }

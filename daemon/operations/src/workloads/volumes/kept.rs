@@ -32,7 +32,10 @@ impl Kept {
     /// Asks all clusters. The daemon answers at once for a name that has never been used.
     pub async fn read(client: &Client, workload: &Workload) -> Self {
         let mut kept = Self::default();
-        let Ok(answers) = data::everywhere(client, &workload.name).await else { return kept };
+        let answers = data::everywhere(client, &workload.name).await.unwrap_or_else(|failure| {
+            kept.unchecked.push(Unchecked::NotAsked { reason: failure.problem().to_owned() });
+            Vec::new()
+        });
         let declared: Vec<_> =
             claims::of(&workload.spec).into_iter().filter(|claim| claim.way.is_some()).collect();
 

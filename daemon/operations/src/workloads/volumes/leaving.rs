@@ -11,6 +11,7 @@ use verbund_texts::{listed, t};
 
 use super::existing;
 use crate::documents::document::manifests::is_for;
+use crate::workloads::kept::delete_command;
 
 /// An object that may hold data, and that an update takes out of the manifests.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,8 +46,8 @@ impl Leaving {
     }
 
     pub(super) fn text(&self, workload: &WorkloadName) -> String {
+        let command = delete_command(workload, None);
         let (workload, object) = (workload.as_str(), self.object.as_str());
-        let command = format!("verbund delete data {workload}");
 
         let leaves = match &self.clusters[..] {
             [] => t!("volumes-leaves", workload = workload, object = object),

@@ -6,9 +6,9 @@ use std::sync::{Arc, LazyLock, Mutex};
 use serde_json::Value;
 use verbund_agent_core::stored::Stock;
 use verbund_agent_core::{
-    Act, Clearing, Context, Deletion, Desired, DesiredCopy, DesiredRole, Facts, Given, Membership,
-    Object, ObjectKey, Owner, Question, Right, Scope, Scopes, Settings, WorkloadData, base, keys,
-    manifest, pods, reconcile,
+    Act, Clearing, Context, DataObject, Deletion, Desired, DesiredCopy, DesiredRole, Facts, Given,
+    Membership, Object, ObjectKey, Owner, Question, Right, Scope, Scopes, Settings, WorkloadData,
+    base, keys, manifest, pods, reconcile,
 };
 use verbund_identity::TrustDomain;
 use verbund_keys::{InitOptions, KdfParameters, Passphrase, SiteKeys};
@@ -162,8 +162,7 @@ impl Agent {
         let epoch = log.state.placement(&workload).map_or(0, |held| held.value.epoch);
         let mut order = Clearing::of_everything(workload, desired.cluster.clone(), epoch);
         if !is_gone(copy) {
-            order.objects =
-                kept.iter().map(|one| Clearing::name_of(&one.kind, &one.name)).collect();
+            order.objects = kept.iter().map(DataObject::id).collect();
         }
         log.authorise(org, self.number, &Question::Clear(order.clone())).ok()?;
 

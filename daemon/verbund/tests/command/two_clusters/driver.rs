@@ -28,6 +28,8 @@ pub struct TestCluster {
     replicates: AtomicBool,
     volume: Mutex<Volume>,
     rejected: Mutex<Option<&'static str>>,
+    /// Deletions wait while a test holds this lock.
+    pub deletions: tokio::sync::Mutex<()>,
     /// The answer of its site's registry for each image. `None` if its agent copies no images.
     registry: Mutex<Option<Result<(), &'static str>>>,
 }
@@ -55,6 +57,7 @@ impl TestCluster {
             replicates: false.into(),
             volume: Mutex::default(),
             rejected: Mutex::default(),
+            deletions: tokio::sync::Mutex::default(),
             registry: Mutex::default(),
         })
     }
@@ -158,6 +161,7 @@ impl Driver for TestCluster {
     }
 
     async fn delete(&self, workload: &WorkloadName, deletion: &Deletion) -> Result<(), ApiError> {
+        drop(self.deletions.lock().await);
         self.simulated.delete(workload, deletion).await?;
 
         let key = deletion.key();

@@ -4,13 +4,12 @@
 use std::path::Path;
 
 use serde_json::Value;
-use verbund_agent_core::{Clearing, Question, WorkloadData};
-use verbund_api::wire::Answers;
+use verbund_agent_core::Clearing;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{from_resource, now, read_all};
+use verbund_client::{from_resource, now};
 use verbund_keys::SecretValues;
-use verbund_model::resource::{Cluster, CopyPhase, CopyRole, Millis, PlacedCopy, Workload};
+use verbund_model::resource::{CopyPhase, CopyRole, Millis, PlacedCopy, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, WorkloadName};
 use verbund_texts::{listed, millis_of, t};
@@ -25,7 +24,7 @@ use crate::workloads::apply::{self, How, RequestedChanges};
 use crate::workloads::secret::{SecretToSeal, recipients};
 use crate::workloads::silence::Silences;
 use crate::workloads::volumes::MissingVolumes;
-use crate::workloads::{placing, query, secret};
+use crate::workloads::{data, placing, secret};
 
 /// After a change, the placement is still that of the earlier workload until the leader has planned
 /// and the agent has reported.
@@ -124,9 +123,7 @@ impl Provider<'_> {
         };
         let workload: Workload = from_resource(&read.value)?;
         if !workload.deleting && workload.organisation == *owner {
-            if let Err(unsafe_yet) =
-                crate::workloads::data::check_outlives_deletion(self.client, name).await
-            {
+            if let Err(unsafe_yet) = data::older::check_outlives_deletion(self.client, name).await {
                 return Ok(Some(unsafe_yet.problem().to_owned()));
             }
             let about = t!("about-delete", what = format!("workloads/{name}"));
@@ -138,46 +135,17 @@ impl Provider<'_> {
     /// Deletes the data of a deleted workload, and waits until every cluster has confirmed that it
     /// has none.
     pub(super) async fn clear(self, name: &WorkloadName) -> Result<Option<String>, Failure> {
-        let answers = match self
-            .client
-            .ask_agents::<WorkloadData>(&Question::Data(name.clone()), None)
-            .await?
-        {
-            Ok(answers) => answers,
-            // The order has ended before it had a workload.
-            Err(error) if query::is_gone(&error) => return Ok(None),
-            Err(error) => return Err(query::failure(error, name)),
-        };
-
-        let (mut clusters, sites) = (
-            read_all::<Cluster>(self.client, Kind::Cluster).await?,
-            secret::sites(self.client).await?,
-        );
-        // The others never ran anything, or will never answer.
-        clusters.retain(|one| {
-            let is_member =
-                sites.iter().any(|site| site.name == one.site && site.standing.is_member());
-            is_member && one.observation.is_some()
-        });
+        let copies = data::everywhere(self.client, name).await?;
 
         let mut left = Vec::new();
-        for copy in
-            answers.copies.iter().filter(|copy| clusters.iter().any(|one| one.name == copy.cluster))
-        {
-            let data = copy.found.iter().flatten().next();
-            if let Some(data) = data.filter(|data| data.removing.is_none()) {
-                let clearing = Clearing {
-                    workload: name.clone(),
-                    cluster: copy.cluster.clone(),
-                    epoch: data.epoch,
-                    objects: Vec::new(),
-                };
-                let answers: Answers<WorkloadData> =
-                    query::ask(self.client, &Question::Clear(clearing), Some(&copy.cluster))
-                        .await?;
-                crate::workloads::data::taken(answers).map_err(Failure::new)?;
+        for copy in data::of_members(self.client, copies).await? {
+            let found = copy.found.iter().flatten().next();
+            if let Some(found) = found.filter(|found| found.removing.is_none()) {
+                let order =
+                    Clearing::of_everything(name.clone(), copy.cluster.clone(), found.epoch);
+                data::clearing::send(self.client, order).await?;
             }
-            left.extend((data.is_some() || copy.failed.is_some()).then_some(&copy.cluster));
+            left.extend((found.is_some() || copy.failed.is_some()).then_some(copy.cluster));
         }
 
         Ok((!left.is_empty()).then(|| t!("order-waits-clearing", clusters = listed(left))))
