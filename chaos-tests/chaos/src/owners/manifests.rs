@@ -23,7 +23,7 @@ pub struct Manifests {
     pub mode: Mode,
     /// Never empty. The application mounts all of them.
     pub claims: BTreeSet<String>,
-    /// Kubernetes cannot change the class of a claim, so the owner also asks to replace it.
+    /// Kubernetes cannot change the class of a claim, so the copy may fail.
     pub has_class: bool,
     /// With a Secret, `apply` submits several commands, and the first one has no manifests.
     pub has_secret: bool,
@@ -71,7 +71,6 @@ impl Manifests {
 
         if self.has_class {
             claim["spec"]["storageClassName"] = "standard".into();
-            claim["metadata"]["annotations"] = json!({ "verbund.de/replace": "true" });
         }
         claim
     }
