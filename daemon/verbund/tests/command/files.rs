@@ -337,3 +337,23 @@ fn move_to_a_third_cluster_first_makes_it_the_standby() {
     run.says("move fach --to sued-1 --yes", 0, &["making sued-1 the standby"]);
     assert_eq!(run.log()["source"], "sued-1");
 }
+
+#[test]
+#[ignore = "system: make test-system"]
+fn copied_database_does_not_fail_over_automatically() {
+    let scene = Scene::new();
+    let stored = || scene.run("anna", "get workload fach -o json").expect(0).json();
+    let mut spec = with_files(&[]);
+
+    // Control: plain files keep the automatic failover.
+    scene.apply("anna", "Workload", "fach", &spec).expect(0);
+    assert_eq!(stored()["spec"]["failover"], "automatic");
+    assert!(!scene.run("anna", "status").out.contains("running database"));
+
+    let container = &mut spec["manifests"][0]["spec"]["template"]["spec"]["containers"][0];
+    container["volumeMounts"][0]["mountPath"] = json!("/var/lib/mysql");
+    let said = scene.apply("anna", "Workload", "fach", &spec).expect(0);
+    contains(&said, &["a running database seems to use media"]);
+    assert_eq!(stored()["spec"]["failover"], "ask");
+    scene.until("status", |said| said.out.contains("seems to hold a running database"));
+}
