@@ -321,13 +321,13 @@ async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()>
 }
 
 fn job_deletes_no_data(team: &Team, job: &Job) -> Result<()> {
-    let mut storing = workload("kfz-test-1", "start=1", "test");
+    let mut storing = workload("kfz-test-1", "start=1", "production");
     let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" },
         "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Mi" } } } });
     storing["spec"]["manifests"][1] = claim;
     team.expect(&format!("apply {} --wait", team.file(&[storing])?), 0, "created")?;
 
     job.expect("delete workload kfz-test-1 --accept data-loss --yes", 1, "needs a personal key")?;
-    job.expect("delete workload kfz-test-1 --yes", 0, "is kept")?;
+    team.expect("delete workload kfz-test-1 --yes", 0, "is kept")?;
     Ok(())
 }

@@ -206,8 +206,8 @@ impl Driver for TestCluster {
 
         // Simulated pods have neither a node nor volumes, and a sender needs both of its application.
         for copy in observed.values_mut() {
-            let claims = copy.objects.keys().filter(|key| key.kind.kind == "PersistentVolumeClaim");
-            let claims: Vec<String> = claims.map(|key| key.name.clone()).collect();
+            let claims: Vec<String> =
+                copy.objects.values().flat_map(|object| mounted_claims(&object.live)).collect();
             for pod in &mut Arc::make_mut(copy).pods {
                 (pod.node, pod.claims) = (Some("node-1".to_owned()), claims.clone());
             }
@@ -262,4 +262,10 @@ impl Driver for TestCluster {
     async fn events(&self, workload: &WorkloadName) -> Result<Vec<ClusterEvent>, ApiError> {
         self.simulated.events(workload).await
     }
+}
+
+/// Returns the claims in the pod template of an object.
+fn mounted_claims(object: &Value) -> impl Iterator<Item = String> {
+    let volumes = object["spec"]["template"]["spec"]["volumes"].as_array().into_iter().flatten();
+    volumes.filter_map(|one| one["persistentVolumeClaim"]["claimName"].as_str().map(str::to_owned))
 }
