@@ -27,7 +27,7 @@ pub struct Preview {
     /// The workload whose data is deleted, too.
     erased: Option<WorkloadName>,
     /// True if an earlier run has deleted the workload, but not its data.
-    is_deleted: bool,
+    pub is_deleted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +36,8 @@ pub enum Risk {
     Runs { workload: WorkloadName, copies: String },
     /// The workload's data stays, or is deleted with it. `objects` has a line for each cluster.
     Data { workload: WorkloadName, objects: Vec<String>, is_deleted: bool },
+    /// These clusters of former members keep any data that they have.
+    LeftAtFormerMembers { workload: WorkloadName, clusters: Vec<ClusterName> },
     /// This many orders continue without their catalogue entry.
     OpenOrders(usize),
 }
@@ -58,6 +60,9 @@ impl action::Risk for Risk {
                 let command = kept::delete_command(name, None);
                 let way_out = t!("delete-keeps-data-way", command = command);
                 format!("{}\n  {objects}\n{way_out}", t!("delete-keeps-data", workload = workload))
+            }
+            Self::LeftAtFormerMembers { workload, clusters } => {
+                data::left_at_former(workload, clusters)
             }
             Self::OpenOrders(count) => t!("order-entry-has-orders", count = *count),
         }
@@ -99,7 +104,8 @@ pub async fn preview(
     match &command {
         Command::DeleteWorkload { name } if accepted.contains(&Loss::DataLoss) => {
             let workload = client.named::<Workload>(Kind::Workload, name.as_str()).await?;
-            let copies = data::of_members(client, data::everywhere(client, name).await?).await?;
+            let data::OfMembers { copies, former } =
+                data::of_members(client, data::everywhere(client, name).await?).await?;
             let stored = stored(name, &copies, true);
             if workload.is_none() && stored.is_none() {
                 return Err(super::none(kind, name.as_str()));
@@ -107,6 +113,9 @@ pub async fn preview(
             check_may_erase(client, name, &copies)?;
 
             risks.extend(runs(client, name).await?.into_iter().chain(stored));
+            if !former.is_empty() {
+                risks.push(Risk::LeftAtFormerMembers { workload: name.clone(), clusters: former });
+            }
             (erased, is_deleted) = (Some(name.clone()), workload.is_none_or(|one| one.deleting));
         }
         Command::DeleteWorkload { name } => {
@@ -251,8 +260,13 @@ fn command(kind: Kind, name: &str) -> Result<Command, Failure> {
         }
         kind if kind.written_from().is_some() => Command::Delete { kind, name: name.to_owned() },
         _ => {
-            return Err(Failure::usage(t!("delete-not-possible", kind = kind.plural()))
-                .remedy(t!("delete-not-possible-remedy", kinds = listed(deletable()))));
+            let remedy = match kind {
+                Kind::StoredData => t!("data-clear-with", command = "verbund delete data WORKLOAD"),
+                _ => t!("delete-not-possible-remedy", kinds = listed(deletable())),
+            };
+            return Err(
+                Failure::usage(t!("delete-not-possible", kind = kind.plural())).remedy(remedy)
+            );
         }
     })
 }

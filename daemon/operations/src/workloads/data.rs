@@ -15,7 +15,7 @@ use verbund_client::{Client, now, read_all};
 use verbund_model::resource::{Cluster, Usage, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
-use verbund_texts::{age, t};
+use verbund_texts::{age, listed, t};
 
 use super::kept::CLAIM;
 use super::query;
@@ -91,26 +91,41 @@ fn taken(answers: Answers<WorkloadData>) -> Result<Option<WorkloadData>, String>
     }
 }
 
+/// The answers that a deletion depends on.
+pub(crate) struct OfMembers {
+    pub copies: Vec<CopyData>,
+    /// The clusters of former members. They may have data, but never answer again.
+    pub former: Vec<ClusterName>,
+}
+
 /// Leaves out the missing answers that nobody must wait for: of former members, and of clusters
 /// that never had an agent. Any other cluster may have data, even without a report in the log,
 /// because a recovery may have dropped that.
 pub(crate) async fn of_members(
     client: &Client,
     mut copies: Vec<CopyData>,
-) -> Result<Vec<CopyData>, Failure> {
+) -> Result<OfMembers, Failure> {
     if copies.iter().all(|copy| copy.failed.is_none()) {
-        return Ok(copies);
+        return Ok(OfMembers { copies, former: Vec::new() });
     }
 
-    let former = Former::read(client).await?;
-    let mut clusters: Vec<Cluster> = read_all(client, Kind::Cluster).await?;
-    clusters.retain(|one| one.observation.is_some() && !former.sites.contains(&one.site));
-
-    let is_expected = |copy: &CopyData| {
-        copy.role.is_some() || clusters.iter().any(|one| one.name == copy.cluster)
+    let clusters: Vec<Cluster> = read_all(client, Kind::Cluster).await?;
+    let had_agent = |copy: &CopyData| {
+        clusters.iter().any(|one| one.name == copy.cluster && one.observation.is_some())
     };
-    copies.retain(|copy| copy.failed.is_none() || is_expected(copy));
-    Ok(copies)
+    let is_optional = |copy: &CopyData| copy.failed.is_some() && copy.role.is_none();
+    copies.retain(|copy| !is_optional(copy) || had_agent(copy));
+
+    let sites = Former::read(client).await?.sites;
+    let former = copies.extract_if(.., |copy| is_optional(copy) && sites.contains(&copy.site));
+    let former = former.map(|copy| copy.cluster).collect();
+    Ok(OfMembers { copies, former })
+}
+
+/// Describes that these clusters of former members may keep data.
+#[must_use]
+pub fn left_at_former(workload: &WorkloadName, clusters: &[ClusterName]) -> String {
+    t!("erase-former", workload = workload.as_str(), clusters = listed(clusters))
 }
 
 /// Returns true if the workload's document asks for storage, or has an object that may own some.

@@ -64,7 +64,13 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
     app.confirm(&t!("confirm-delete", what = preview.what.as_str()), delete.confirm.yes)?;
 
     let accepted = deletion::submit(&client, &preview, delete.resource_version, &delete.accept);
-    let exit = app.tell(&preview.about(), &accepted.await?, None)?;
+    let accepted = accepted.await?;
+    let exit = if preview.is_deleted {
+        app.output.value(&accepted, || t!("erase-deleted", workload = name.as_str()) + "\n")?;
+        Exit::Ok
+    } else {
+        app.tell(&preview.about(), &accepted, None)?
+    };
 
     if preview.waits_for_stop() {
         say(&t!("erase-waits", workload = name.as_str()));

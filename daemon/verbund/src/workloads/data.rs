@@ -12,7 +12,7 @@ use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::workloads::data::clearing::{self, Outcome};
 use verbund_operations::workloads::data::erasing;
-use verbund_operations::workloads::data::{CopyData, left};
+use verbund_operations::workloads::data::{CopyData, left, left_at_former};
 use verbund_operations::workloads::kept::{KeptData, delete_command};
 use verbund_operations::workloads::placing;
 use verbund_texts::{age, listed, t};
@@ -54,7 +54,7 @@ fn answers(workload: &WorkloadName, found: &[CopyData], reported: &[Arc<StoredDa
         t!("column-class"),
         t!("column-state"),
     ]);
-    let (mut rows, mut gone, mut silent) = (0, None, Vec::new());
+    let (mut rows, mut keeping, mut silent) = (0, Vec::new(), Vec::new());
 
     for copy in found {
         if copy.failed.is_some() {
@@ -68,7 +68,7 @@ fn answers(workload: &WorkloadName, found: &[CopyData], reported: &[Arc<StoredDa
             };
             let has_kept = data.objects.iter().any(|object| object.usage == Some(Usage::Kept));
             if (copy.role.is_none() || has_kept) && data.removing.is_none() {
-                gone.get_or_insert(copy.role.is_none().then_some(&copy.cluster));
+                keeping.push(copy);
             }
 
             let in_log = reported.iter().find(|row| row.cluster == copy.cluster);
@@ -81,8 +81,9 @@ fn answers(workload: &WorkloadName, found: &[CopyData], reported: &[Arc<StoredDa
     }
 
     let mut text = if rows > 0 { format!("\n{}", table.render()) } else { String::new() };
-    if let Some(cluster) = gone {
-        let command = delete_command(workload, cluster);
+    if let [first, others @ ..] = &keeping[..] {
+        let is_only_place = others.is_empty() && first.role.is_none();
+        let command = delete_command(workload, is_only_place.then_some(&first.cluster));
         text += &format!("{}\n", t!("data-clear-with", command = command));
     }
     if !silent.is_empty() {
@@ -162,6 +163,9 @@ pub async fn clear_everywhere(
     let client = app.client()?;
     let preview = erasing::preview(&client, workload).await?;
 
+    if !preview.former.is_empty() {
+        say(&left_at_former(workload, &preview.former));
+    }
     if !preview.clusters.is_empty() {
         preview.clusters.iter().flat_map(|one| &one.risks).for_each(|risk| say(&risk.text()));
         let clusters = listed(preview.clusters.iter().map(clearing::Preview::cluster));

@@ -21,7 +21,10 @@ fn claims_are_gone_only_after_the_order() {
     assert!(said.err.contains("is kept") && said.err.contains("Claim old"), "{}", said.all());
     scene.until("get stored-data fach.nord-1 -o json", |said| said.out.contains("Claim/new"));
 
-    assert_ne!(scene.run("bert", "delete data fach --yes").code, 0);
+    scene.run("bert", "delete data fach --yes").expect(1);
+    let said = run(&scene, "plan", &renamed("new")).expect(5);
+    assert!(said.all().contains("manifests do not name: old."), "{}", said.all());
+
     drop(agent);
     let said = scene.run("anna", "delete data fach --yes").expect(7);
     assert!(said.err.contains("no order was sent to nord-1"), "{}", said.all());
@@ -58,6 +61,8 @@ fn unanswered_order_has_an_unknown_outcome() {
 
     drop(slow);
     scene.until("describe workload fach", |_| claims(&nord) == [json!("new")]);
+    let said = scene.run("anna", "delete data fach --cluster nord-1 --yes").expect(1);
+    assert!(said.err.contains("reports no kept data"), "{}", said.all());
 }
 
 #[test]
@@ -88,4 +93,28 @@ fn deletion_fails_while_the_claim_stays() {
     assert_eq!(deletion.wait(WAIT_TIMEOUT).unwrap().code(), Some(7), "{}", deletion.log_tail());
     assert!(deletion.log_tail().contains("was applied again"), "{}", deletion.log_tail());
     assert_eq!(claims(&nord), [json!("data")]);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn data_at_a_former_member_is_named() {
+    let (scene, mitte) = (Scene::new(), TestCluster::new("192.0.2.3", false));
+    let _daemon = scene.add_mitte();
+    let _agent = scene.agent("mitte-1", &mitte);
+    run(&scene, "apply --wait", &at(&["mitte"], &[claim("data")])).expect(0);
+    scene.run("anna", "delete workload fach --yes").expect(0);
+    scene.until("get workload fach", |said| said.code != 0);
+
+    scene.run("one", "exclude site mitte --reason x --file-only --out mitte.json --yes");
+    scene.run("two", "approve mitte.json --yes").expect(0);
+    scene.run("two", "submit mitte.json");
+    scene.until("get sites mitte -o json", |said| said.out.contains("\"excluded\""));
+
+    let said = scene.run("anna", "delete data fach --yes").expect(0);
+    assert!(said.err.contains("former members: mitte-1."), "{}", said.all());
+    for cluster in ["mitte-1", "mistyped"] {
+        let said = scene.run("anna", &format!("delete data fach --cluster {cluster} --yes"));
+        assert!(said.code == 1 && said.err.contains("no member has"), "{}", said.all());
+    }
+    assert_eq!(claims(&mitte), [json!("data")]);
 }

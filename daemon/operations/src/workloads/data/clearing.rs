@@ -152,13 +152,14 @@ pub async fn preview(
         Some(role) => !needs_data(role, replication.as_ref()) && (has_kept_rows || !kept_files),
     };
     if let Some(role) = role.filter(|_| !clears && files.is_none() && !kept_files) {
-        let remedy = t!("clear-wanted-remedy", command = delete_command(workload, None));
-        let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
-        let problem = t!("clear-wanted", workload = workload, cluster = cluster, role = role);
-        return Err(Failure::new(problem).remedy(remedy));
+        return Err(in_use(workload, cluster, role));
     }
 
     let data = if clears { at(client, workload, cluster).await } else { Ok(None) };
+    if data.is_err() && has_left(client, cluster).await? {
+        return Err(Failure::new(t!("clear-no-member", cluster = cluster.as_str()))
+            .remedy(t!("clear-no-member-remedy")));
+    }
     let data = data.map_err(|reason| unknown(cluster, reason))?;
     if data.is_none() && files.is_none() {
         return Ok(None);
@@ -336,6 +337,18 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
         return true;
     }
     at(client, workload, cluster).await == Ok(None)
+}
+
+fn in_use(workload: &WorkloadName, cluster: &ClusterName, role: CopyRole) -> Failure {
+    let command = delete_command(workload, None);
+    let (workload, cluster) = (workload.as_str(), cluster.as_str());
+    if role == CopyRole::Active {
+        return Failure::new(t!("clear-none-kept", workload = workload, cluster = cluster));
+    }
+
+    let role = placing::role(role);
+    Failure::new(t!("clear-wanted", workload = workload, cluster = cluster, role = role))
+        .remedy(t!("clear-wanted-remedy", command = command))
 }
 
 fn still_stopping(workload: &WorkloadName, copy: &PlacedCopy) -> Failure {

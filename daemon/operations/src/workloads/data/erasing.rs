@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, DataObject};
+use verbund_api::wire::CopyFailed;
 use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -13,7 +14,7 @@ use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::t;
 
 use super::clearing::{self, Outcome};
-use super::{CopyData, ask, has_data, is_kept, of_members};
+use super::{CopyData, OfMembers, ask, has_data, is_kept, of_members};
 use crate::action::Loss;
 use crate::cache::lists::Lists as _;
 use crate::workloads::kept::{CLAIM, delete_command};
@@ -30,12 +31,16 @@ pub struct Preview {
     pub clusters: Vec<clearing::Preview>,
     /// The clusters that may have further data.
     pub unknown: Vec<(ClusterName, Unknown)>,
+    /// The clusters of former members, which no order reaches.
+    pub former: Vec<ClusterName>,
 }
 
 /// The reason why the kept data of a cluster is not known.
 pub enum Unknown {
     /// With the translated cause.
     NoAnswer(String),
+    /// The user may not ask. With the translated cause.
+    Refused(String),
     /// The agent lists claims, but not whether they are in use.
     NoUsage,
     /// The data is kept only once the copy has stopped.
@@ -43,9 +48,13 @@ pub enum Unknown {
 }
 
 impl Unknown {
+    fn of(CopyFailed { reason, detail }: CopyFailed) -> Self {
+        if reason == "refused" { Self::Refused(detail) } else { Self::NoAnswer(detail) }
+    }
+
     fn text(&self) -> String {
         match self {
-            Self::NoAnswer(cause) => cause.clone(),
+            Self::NoAnswer(cause) | Self::Refused(cause) => cause.clone(),
             Self::NoUsage => t!("erase-no-usage"),
             Self::Stopping => t!("erase-stopping"),
         }
@@ -55,7 +64,13 @@ impl Unknown {
 impl Preview {
     /// Fails if a cluster may still have kept data.
     pub fn check_complete(&self, workload: &WorkloadName) -> Result<(), Failure> {
-        check_nothing_left(workload, &self.unknown_lines())
+        let lines = self.unknown_lines();
+
+        // Repeating the command does not help then.
+        if self.unknown.iter().any(|(_, reason)| matches!(reason, Unknown::Refused(_))) {
+            return Err(Failure::new(lines.join("\n  ")).remedy(t!("erase-refused-remedy")));
+        }
+        check_nothing_left(workload, &lines)
     }
 
     fn unknown_lines(&self) -> Vec<String> {
@@ -71,12 +86,13 @@ impl Preview {
 pub async fn preview(client: &Client, workload: &WorkloadName) -> Result<Preview, Failure> {
     // The question is answered from the node's own state. This read brings that up to date.
     let epoch = placing::placement(client, workload).await?.map_or(0, |placement| placement.epoch);
-    let copies = of_members(client, ask(client, workload, None).await?.copies).await?;
+    let OfMembers { copies, former } =
+        of_members(client, ask(client, workload, None).await?.copies).await?;
     let (mut clusters, mut unknown) = (Vec::new(), Vec::new());
 
     for CopyData { cluster, role, found, failed, .. } in copies {
         let Some(data) = found.into_iter().flatten().next() else {
-            unknown.extend(failed.map(|failed| (cluster, Unknown::NoAnswer(failed.detail))));
+            unknown.extend(failed.map(|failed| (cluster, Unknown::of(failed))));
             continue;
         };
 
@@ -100,7 +116,7 @@ pub async fn preview(client: &Client, workload: &WorkloadName) -> Result<Preview
             _ => {}
         }
     }
-    Ok(Preview { clusters, unknown })
+    Ok(Preview { clusters, unknown, former })
 }
 
 /// Waits until a workload that was just deleted has stopped, and deletes its data. Returns the

@@ -24,7 +24,7 @@ pub async fn check_outlives_deletion(client: &Client, name: &WorkloadName) -> Re
     let Some(workload) = client.named::<Workload>(Kind::Workload, name.as_str()).await? else {
         return Ok(());
     };
-    let copies = of_members(client, everywhere(client, name).await?).await?;
+    let copies = of_members(client, everywhere(client, name).await?).await?.copies;
     let sites = sites_at_risk(&nodes, &copies, declares_volumes(&workload));
     if sites.is_empty() {
         return Ok(());

@@ -52,7 +52,7 @@ impl Applying {
                 }
                 let planned = ready(client, described, secrets).await?.planned();
                 let after = client.plan(&planned).await?.value.plan.placement;
-                Ok(Self::default().with(kept.check(client, workload, &after).await))
+                Ok(Self::of_return(client, kept, workload, &after).await)
             }
         }
     }
@@ -67,8 +67,7 @@ impl Applying {
         let workload = &ready.workload;
         match &ready.now {
             None => {
-                let kept = Kept::read(client, workload).await;
-                Self::default().with(kept.check(client, workload, after).await)
+                Self::of_return(client, Kept::read(client, workload).await, workload, after).await
             }
             Some(now) if now == workload => Self::default(),
             Some(now) => {
@@ -76,6 +75,17 @@ impl Applying {
                 Self::of_manifests(client, now, workload, before).await.with(moving)
             }
         }
+    }
+
+    /// Finds the effects of a new workload whose name may have kept data.
+    async fn of_return(
+        client: &Client,
+        kept: Kept,
+        workload: &Workload,
+        after: &Placement,
+    ) -> Self {
+        let notes = Vec::from_iter(kept.unnamed(workload));
+        Self { notes, ..Self::default() }.with(kept.check(client, workload, after).await)
     }
 
     async fn of_update(

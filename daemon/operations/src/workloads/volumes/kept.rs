@@ -6,9 +6,11 @@ use verbund_agent_core::claims;
 use verbund_client::Client;
 use verbund_model::resource::{Placement, Workload};
 use verbund_model::{ClusterName, SiteName};
+use verbund_texts::t;
 
 use super::existing::{Unchecked, claims_in, logged};
 use super::moving::{MissingVolumes, Moving, starting};
+use super::some_of;
 use crate::workloads::data;
 
 /// The clusters on which such a workload has claims with content.
@@ -64,17 +66,23 @@ impl Kept {
 
     /// Leaves out the claims of `data`, whose state the log knows while the workload exists.
     pub fn without_copied(mut self, workload: &Workload) -> Self {
-        let Some(data) = &workload.spec.data else { return self };
-        let database = data.postgres.as_ref().map(|name| format!("{name}-"));
-        let is_copied = |claim: &String| {
-            data.volumes.contains(claim)
-                || (database.as_ref().and_then(|start| claim.strip_prefix(start)))
-                    .is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
-        };
-
-        self.places.iter_mut().for_each(|place| place.claims.retain(|claim| !is_copied(claim)));
+        for place in &mut self.places {
+            place.claims.retain(|claim| !is_copied(workload, claim));
+        }
         self.places.retain(|place| !place.claims.is_empty());
         self
+    }
+
+    /// Returns a warning if the cluster with the latest content has claims that the manifests lack.
+    pub fn unnamed(&self, workload: &Workload) -> Option<String> {
+        let (latest, named) = (self.places.first()?, claims::of(&workload.spec));
+        let is_unnamed = |claim: &&String| {
+            !is_copied(workload, claim) && !named.iter().any(|one| one.covers(claim))
+        };
+
+        let claims = some_of(latest.claims.iter().filter(is_unnamed).cloned().collect())?;
+        let (workload, cluster) = (workload.name.as_str(), latest.cluster.as_str());
+        Some(t!("volumes-kept-unnamed", workload = workload, cluster = cluster, claims = claims))
     }
 
     /// Checks a plan, and asks the agents at its places.
@@ -108,6 +116,15 @@ impl Kept {
         missing.kept_at = Some(Box::new((latest.cluster.clone(), latest.site.clone())));
         Some(missing)
     }
+}
+
+/// Returns true for a claim in `data.volumes`, or of the database in `data.postgres`.
+fn is_copied(workload: &Workload, claim: &str) -> bool {
+    let Some(data) = &workload.spec.data else { return false };
+    let instance = data.postgres.as_ref().and_then(|name| claim.strip_prefix(&format!("{name}-")));
+
+    data.volumes.contains(claim)
+        || instance.is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }
 
 #[cfg(test)]

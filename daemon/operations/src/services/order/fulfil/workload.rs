@@ -138,7 +138,7 @@ impl Provider<'_> {
         let copies = data::everywhere(self.client, name).await?;
 
         let mut left = Vec::new();
-        for copy in data::of_members(self.client, copies).await? {
+        for copy in data::of_members(self.client, copies).await?.copies {
             let found = copy.found.iter().flatten().next();
             if let Some(found) = found.filter(|found| found.removing.is_none()) {
                 let order =
