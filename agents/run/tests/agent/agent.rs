@@ -230,7 +230,7 @@ async fn dry_run_uses_a_namespace_of_others_only_after_its_handover() {
     assert!(refusal.contains("another organisation"), "{refusal}");
 
     // The cluster's operator removes the marks of the earlier agent.
-    namespace.body = body;
+    (namespace.body, namespace.digest) = (body, String::new());
     driver.apply(&name("a"), &namespace).await.unwrap();
     assert!(!answering.dry_run(&driver, asked).await.unwrap().is_empty());
 }
