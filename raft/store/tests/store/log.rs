@@ -1,11 +1,24 @@
 //! The log without faults: appending, reading, truncating, purging, group commit, restarts.
 
-use std::sync::mpsc::channel;
+use std::sync::mpsc::{Sender, channel};
 use std::sync::{Arc, Mutex};
 
 use crate::common::*;
 use bytes::Bytes;
 use verbund_store::{LogRecord, Store, StoreFailure, StoreOptions};
+
+/// Commits the first record alone, and holds the writer thread until the returned gate gets a message.
+fn block_writer(store: &Store) -> Sender<()> {
+    let ((gate, wait), (reached, at_gate)) = (channel(), channel());
+    let done = Box::new(move |_| {
+        reached.send(()).unwrap();
+        wait.recv().unwrap();
+    });
+
+    store.log().append(records(1, 0..1), done).unwrap();
+    at_gate.recv().unwrap();
+    gate
+}
 
 #[test]
 fn records_vote_and_committed_id_survive_a_restart() {
@@ -49,8 +62,7 @@ fn committed_id_is_written_with_the_next_commit() {
 fn committed_id_is_never_durable_before_its_record() {
     let dir = tempfile::tempdir().unwrap();
     let store = create(dir.path());
-    let (gate, wait) = channel::<()>();
-    store.log().append(records(1, 0..1), Box::new(move |_| wait.recv().unwrap())).unwrap();
+    let gate = block_writer(&store);
 
     // Two large records fill a commit, so the third is in the next one.
     let large = |index| LogRecord { id: id(1, index), payload: vec![0; 5 << 20].into() };
@@ -146,11 +158,9 @@ fn completely_truncated_log_reopens() {
 fn queued_appends_share_a_commit_in_order() {
     let dir = tempfile::tempdir().unwrap();
     let store = create(dir.path());
-    let (gate, wait) = channel::<()>();
     let order = Arc::new(Mutex::new(Vec::new()));
 
-    // The first callback blocks the writer thread until everything else is queued.
-    store.log().append(records(1, 0..1), Box::new(move |_| wait.recv().unwrap())).unwrap();
+    let gate = block_writer(&store);
     for index in 1..=100 {
         let order = order.clone();
         let done = Box::new(move |result: Result<(), StoreFailure>| {
@@ -175,11 +185,10 @@ fn queued_records_are_readable_without_a_cache() {
     let dir = tempfile::tempdir().unwrap();
     let options = StoreOptions { cache_bytes: 0, ..StoreOptions::default() };
     let store = Store::create(dir.path(), header(), options).unwrap();
-    let (first_gate, first_wait) = channel::<()>();
     let (second_gate, second_wait) = channel::<()>();
     let (reached, at_second) = channel();
 
-    store.log().append(records(1, 0..1), Box::new(move |_| first_wait.recv().unwrap())).unwrap();
+    let first_gate = block_writer(&store);
     // Large enough to fill a commit.
     let large = LogRecord { id: id(1, 1), payload: vec![1; 8 << 20].into() };
     let done = Box::new(move |_| {
