@@ -152,7 +152,7 @@ pub async fn preview(
         Some(role) => !needs_data(role, replication.as_ref()) && (has_kept_rows || !kept_files),
     };
     if let Some(role) = role.filter(|_| !clears && files.is_none() && !kept_files) {
-        return Err(in_use(workload, cluster, role));
+        return Err(in_use(workload, cluster, role, known.unwrap_or_default()));
     }
 
     let data = if clears { at(client, workload, cluster).await } else { Ok(None) };
@@ -339,16 +339,16 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
     at(client, workload, cluster).await == Ok(None)
 }
 
-fn in_use(workload: &WorkloadName, cluster: &ClusterName, role: CopyRole) -> Failure {
-    let command = delete_command(workload, None);
-    let (workload, cluster) = (workload.as_str(), cluster.as_str());
-    if role == CopyRole::Active {
-        return Failure::new(t!("clear-none-kept", workload = workload, cluster = cluster));
-    }
+fn in_use(workload: &WorkloadName, cluster: &ClusterName, role: CopyRole, files: Files) -> Failure {
+    let remedy = match role {
+        _ if files.kept > 0 => t!("clear-wanted-files"),
+        CopyRole::Active => t!("clear-wanted-none"),
+        _ => t!("data-clear-with", command = delete_command(workload, None)),
+    };
 
-    let role = placing::role(role);
+    let (workload, cluster, role) = (workload.as_str(), cluster.as_str(), placing::role(role));
     Failure::new(t!("clear-wanted", workload = workload, cluster = cluster, role = role))
-        .remedy(t!("clear-wanted-remedy", command = command))
+        .remedy(remedy)
 }
 
 fn still_stopping(workload: &WorkloadName, copy: &PlacedCopy) -> Failure {
