@@ -38,6 +38,9 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.run("document.querySelectorAll('#plan [type=checkbox]').forEach((box) => { box.checked = true; })").await?;
     page.click("#plan button").await?;
     page.until("#runs", "a Plattformbetreiber of s3 can confirm it").await?;
+
+    // A page learns of the last contact only while the silent site is a member.
+    page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
     federation.exclude(2, 0, &[])?;
     page.until("#runs", "A coordinator must confirm").await?;
     page.until_gone("#runs form").await?;
@@ -49,7 +52,6 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.click("#runs [name=stopped]").await?;
     page.click("#runs button").await?;
     page.until("#runs .good", "ready").await?;
-    page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
     page.until("#timeline .axis", "The other sites found s3 lost").await?;
     page.until("#timeline .axis li:last-child", "was ready").await.map(drop)
 }
