@@ -17,7 +17,6 @@ use verbund_kit::cli::Said;
 use verbund_kit::peer::site_keys;
 use verbund_kit::traffic::{Load, Traffic};
 use verbund_kit::{Author, Federation, Settings, seeded, until_async};
-use verbund_machine::AuditRecord;
 use verbund_model::{Hash, NodeId};
 
 /// Entries between two checkpoints: few enough for several checkpoints.
@@ -59,9 +58,15 @@ async fn verify_names_the_first_bad_record() {
     let whole = &exports[0];
     cli.accepts(whole, &["--at-least", &last.to_string()]);
     flipped(&cli, whole, &mut rng);
-    dropped(&cli, whole, &mut rng);
     cut(&cli, whole, &mut rng);
-    rewritten(&cli, whole, &mut rng);
+
+    // A forgery is one record shorter than the export, so it ends at the last checkpoint. It
+    // would not differ from the export if it dropped a later record.
+    let checkpoint = last_checkpoint(whole).unwrap();
+    for index in [rng.random_range(CHECKPOINT / 2..checkpoint), checkpoint] {
+        dropped(&cli, whole, index);
+        rewritten(&cli, whole, index);
+    }
 }
 
 /// Runs `audit verify` on exports.
@@ -112,6 +117,10 @@ async fn export(federation: &Federation, site: &str, last: u64) -> Result<Vec<u8
         let look = said.and_then(|_| Ok(std::fs::read(out)?)).and_then(|bytes| {
             let reached = Applied::of(&bytes)?.last;
             ensure!(reached >= last, "the export reaches {reached}, not {last}");
+
+            // A node can export entries before it has stored their checkpoints.
+            let checkpoint = last_checkpoint(&bytes)?;
+            ensure!(checkpoint >= 2 * CHECKPOINT, "the last checkpoint is at {checkpoint}");
             Ok(bytes)
         });
         std::future::ready(look)
@@ -209,11 +218,9 @@ fn flipped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
 
 /// Drops a record: first only the record itself, then with all later ones applied, numbered and
 /// hashed again.
-fn dropped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
+fn dropped(cli: &Auditor<'_>, whole: &[u8], index: u64) {
     let parts = Parts::of(whole).unwrap();
     let records = parts.records().unwrap();
-    let at = somewhere(&records, rng);
-    let index = records[at].at.index;
     let heads = parts.heads().unwrap();
 
     // The record before a head is a special case, because no record takes its place.
@@ -230,7 +237,7 @@ fn dropped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     };
     let forged = parts.without(index, of_index).unwrap();
     assert!(
-        forged.records().unwrap().len() > at,
+        forged.records().unwrap().iter().any(|record| record.at.index == index),
         "the forgery must contain records after the dropped one"
     );
     let said = cli.refuses(&forged.assemble(), &[], "a record dropped and the rest rehashed");
@@ -273,11 +280,9 @@ fn cut(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     assert_eq!(parts.0.last().map(|part| part.kind), Some(END));
 }
 
-/// One site rewrites the whole chain, and signs all its heads.
-fn rewritten(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
+/// One site rewrites the whole chain without the record at `index`, and signs all its heads.
+fn rewritten(cli: &Auditor<'_>, whole: &[u8], index: u64) {
     let parts = Parts::of(whole).unwrap();
-    let records = parts.records().unwrap();
-    let index = records[somewhere(&records, rng)].at.index;
     let signer = site_keys(&cli.federation.sites[0]).unwrap().node_key();
     let node = NodeId::mint(0, 1);
     let heads: Vec<u64> = parts.heads().unwrap().iter().map(|signed| signed.head.index).collect();
@@ -300,10 +305,13 @@ fn rewritten(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     assert!(said.contains("First invalid entry: "), "{said}");
 }
 
-/// Returns the position of a record that is followed by another checkpoint.
-fn somewhere(records: &[AuditRecord], rng: &mut StdRng) -> usize {
-    let checkpoint = CHECKPOINT as usize;
-    rng.random_range(checkpoint / 2..records.len() - checkpoint - 1)
+/// Returns the index of the last checkpoint before the end of the export.
+fn last_checkpoint(export: &[u8]) -> Result<u64> {
+    let heads = Parts::of(export)?.heads()?;
+    let mut indexes = heads.iter().rev().map(|signed| signed.head.index);
+
+    let end = indexes.next().context("the export has no signed head")?;
+    indexes.find(|index| *index < end).context("the export has no checkpoint")
 }
 
 /// Returns the two numbers after `lead`, as in "12 to 34" or "12 and 34".
