@@ -285,6 +285,18 @@ mod tests {
     }
 
     #[test]
+    fn one_command_is_advised_for_several_clusters() {
+        let claims = json!([{ "kind": "PersistentVolumeClaim", "name": "data" }]);
+        let found = ["nord-1", "sued-1"].map(|name| copy(name, Value::Null, data(claims.clone())));
+
+        let text = screen(&"kfz".parse().unwrap(), &Ok(found.into()), &[]);
+        assert!(
+            text.contains("verbund delete data kfz\n") && !text.contains("--cluster"),
+            "{text}"
+        );
+    }
+
+    #[test]
     fn kept_claim_beside_a_copy_is_listed_with_its_age() {
         let claim = |name: &str, usage: &str| json!({ "kind": "PersistentVolumeClaim", "name": name, "usage": usage });
         let since = verbund_client::now() - 3 * 86_400_000;

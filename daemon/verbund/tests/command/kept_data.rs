@@ -67,6 +67,31 @@ fn unanswered_order_has_an_unknown_outcome() {
 
 #[test]
 #[ignore = "system: make test-system"]
+fn slow_cluster_does_not_keep_the_order_from_another() {
+    let scene = Scene::new();
+    let (nord, sued) = (TestCluster::new("192.0.2.1", false), TestCluster::new("192.0.2.2", false));
+    let _agents = (scene.agent("nord-1", &nord), scene.agent("sued-1", &sued));
+    let mut workload = at(&["nord", "sued"], &[claim("data")]);
+    workload["mode"]["parallel"]["copies"] = json!(2);
+
+    run(&scene, "apply --wait", &workload).expect(0);
+    scene.run("anna", "delete workload fach --yes").expect(0);
+    scene.until("get workload fach", |said| said.code != 0);
+    assert_eq!([claims(&nord), claims(&sued)], [["data"], ["data"]]);
+
+    // Clusters get the order by name, so the slow one is the first.
+    let slow = nord.deletions.blocking_lock();
+    let said = scene.run("anna", "delete workload fach --accept data-loss --yes").expect(7);
+    assert!(claims(&sued).is_empty(), "{}", said.all());
+    assert_eq!(claims(&nord), ["data"]);
+
+    drop(slow);
+    scene.until("delete data fach --yes", |said| said.code == 0);
+    assert!(claims(&nord).is_empty());
+}
+
+#[test]
+#[ignore = "system: make test-system"]
 fn deletion_fails_while_the_claim_stays() {
     let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", false));
     let _agent = scene.agent("nord-1", &nord);

@@ -279,7 +279,7 @@ async fn use_old_client_and_agent(
         until_async(&what, BOUND, look).await.with_context(|| federation.logs())
     };
 
-    apply_at_second_site(federation, old, name, None)?;
+    old.run(&["--context", "s1", "apply", "-f", &write_workload(federation, name, None)?])?;
     serves_on(1).await?;
 
     old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
@@ -290,13 +290,9 @@ async fn use_old_client_and_agent(
     Ok(())
 }
 
-/// Applies a workload through the first site's daemon. `object` is added to its manifests.
-fn apply_at_second_site(
-    federation: &Federation,
-    cli: &UserCli,
-    name: &str,
-    object: Option<Value>,
-) -> Result<()> {
+/// Writes the document of a workload for the second site, and returns its path. `object` is added
+/// to its manifests.
+fn write_workload(federation: &Federation, name: &str, object: Option<Value>) -> Result<String> {
     // A simulated cluster starts no containers, so the sink is never contacted.
     let (mode, sink) = (verbund_sites::Mode::Parallel, (Ipv4Addr::LOCALHOST, 0).into());
     let sample = Sample {
@@ -311,9 +307,9 @@ fn apply_at_second_site(
     document["spec"]["requirements"]["sites"] = json!([federation.sites[1].name]);
     document["spec"]["manifests"].as_array_mut().context("no manifests")?.extend(object);
 
-    let file = cli.text("mixed.json");
+    let file = federation.cli.text("mixed.json");
     std::fs::write(&file, document.to_string())?;
-    cli.run(&["--context", "s1", "apply", "-f", &file]).map(drop)
+    Ok(file)
 }
 
 /// Checks that a workload with a claim is not deleted while its site runs the earlier daemon.
@@ -322,12 +318,21 @@ async fn refuses_deletion(federation: &Federation, old: &UserCli) -> Result<()> 
         "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" },
         "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Mi" } } },
     });
-    apply_at_second_site(federation, old, STORING, Some(claim))?;
+    let file = write_workload(federation, STORING, Some(claim))?;
+    old.run(&["--context", "s1", "apply", "-f", &file])?;
     wait_for_claim(federation, 0).await?;
 
-    let said = federation.cli.say(&["--context", "s1", "delete", "workload", STORING, "--yes"])?;
-    ensure!(said.code == 2 && said.err.contains("--accept data-loss"), "{}", said.all());
-    println!("beside the earlier daemon, a workload with a claim is not deleted");
+    let say = |words: &[&str]| federation.cli.say(&[&["--context", "s1"], words].concat());
+    let file = write_workload(federation, "successor", None)?;
+    let deleted = say(&["delete", "workload", STORING, "--yes"])?;
+    let pruned = say(&["apply", "-f", &file, "--prune", STORING])?;
+    for said in [deleted, pruned] {
+        ensure!(said.code == 2 && said.err.contains("--accept data-loss"), "{}", said.all());
+    }
+
+    let said = say(&["get", "workloads"])?;
+    ensure!(said.out.contains(STORING) && !said.out.contains("successor"), "{}", said.all());
+    println!("beside the earlier daemon, a workload with a claim is neither deleted nor pruned");
     Ok(())
 }
 
