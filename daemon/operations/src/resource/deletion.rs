@@ -35,7 +35,7 @@ pub enum Risk {
     /// The workload stops. `copies` says where it runs.
     Runs { workload: WorkloadName, copies: String },
     /// The workload's data stays, or is deleted with it. `objects` has a line for each cluster.
-    Data { workload: WorkloadName, objects: Vec<String>, is_deleted: bool },
+    Data { workload: WorkloadName, objects: Vec<String>, will_be_lost: bool },
     /// These clusters of former members keep any data that they have.
     LeftAtFormerMembers { workload: WorkloadName, clusters: Vec<ClusterName> },
     /// This many orders continue without their catalogue entry.
@@ -44,7 +44,7 @@ pub enum Risk {
 
 impl action::Risk for Risk {
     fn loss(&self) -> Option<Loss> {
-        matches!(self, Self::Data { is_deleted: true, .. }).then_some(Loss::DataLoss)
+        matches!(self, Self::Data { will_be_lost: true, .. }).then_some(Loss::DataLoss)
     }
 
     fn text(&self) -> String {
@@ -52,9 +52,9 @@ impl action::Risk for Risk {
             Self::Runs { workload, copies } => {
                 t!("delete-runs", workload = workload.as_str(), copies = copies.as_str())
             }
-            Self::Data { workload: name, objects, is_deleted } => {
+            Self::Data { workload: name, objects, will_be_lost } => {
                 let (workload, objects) = (name.as_str(), objects.join("\n  "));
-                if *is_deleted {
+                if *will_be_lost {
                     return format!("{}\n  {objects}", t!("delete-with-data", workload = workload));
                 }
                 let command = kept::delete_command(name, None);
@@ -198,12 +198,12 @@ async fn runs(client: &Client, name: &WorkloadName) -> Result<Option<Risk>, Fail
     Ok(Some(Risk::Runs { workload: name.clone(), copies }))
 }
 
-fn stored(name: &WorkloadName, copies: &[data::CopyData], is_deleted: bool) -> Option<Risk> {
+fn stored(name: &WorkloadName, copies: &[data::CopyData], will_be_lost: bool) -> Option<Risk> {
     let line = |copy: &data::CopyData| {
         let found = copy.found.iter().flatten().find(|found| data::has_data(found));
         let objects = match found {
             Some(found) => listed(found.objects.iter().map(data::named)),
-            None if copy.failed.is_some() && (is_deleted || copy.role.is_some()) => {
+            None if copy.failed.is_some() && (will_be_lost || copy.role.is_some()) => {
                 t!("delete-data-unknown")
             }
             None => return None,
@@ -212,7 +212,7 @@ fn stored(name: &WorkloadName, copies: &[data::CopyData], is_deleted: bool) -> O
     };
 
     let objects: Vec<String> = copies.iter().filter_map(line).collect();
-    (!objects.is_empty()).then(|| Risk::Data { workload: name.clone(), objects, is_deleted })
+    (!objects.is_empty()).then(|| Risk::Data { workload: name.clone(), objects, will_be_lost })
 }
 
 async fn open_orders(client: &Client, entry: &CatalogueName) -> Option<Risk> {
