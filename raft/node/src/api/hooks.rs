@@ -79,8 +79,7 @@ impl NodeHandle {
     /// code and message.
     pub async fn call_as(&self, node: NodeId, claimed: NodeId) -> (tonic::Code, String) {
         let vote = crate::local::proto::Vote { term: 1_000_000, node: claimed.0, committed: false };
-        let message =
-            crate::local::proto::VoteRequest { vote: Some(vote), last: None, transfer: false };
+        let message = crate::local::proto::VoteRequest { vote: Some(vote), ..Default::default() };
         let request = self.0.peers.request(node, message, Some(Duration::from_secs(5)));
         match self.0.peers.raft(node).pre_vote(request).await {
             Ok(_) => (tonic::Code::Ok, String::new()),

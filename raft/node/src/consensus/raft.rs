@@ -69,7 +69,7 @@ pub(crate) fn to_machine(membership: &Membership) -> verbund_machine::Membership
             .iter()
             .map(|set| set.iter().copied().map(NodeId).collect())
             .collect(),
-        learners: membership.learner_ids().map(NodeId).collect(),
+        learners: membership.non_write_voter_ids().map(NodeId).collect(),
     }
 }
 

@@ -245,7 +245,7 @@ pub async fn call_raft(
         .connect_with_connector_lazy(connections.connector(node));
     let vote = proto::Vote { term: 1_000_000, node: claimed.0, committed: false };
     let mut request =
-        tonic::Request::new(proto::VoteRequest { vote: Some(vote), last: None, transfer: false });
+        tonic::Request::new(proto::VoteRequest { vote: Some(vote), ..Default::default() });
 
     let values = [
         (header::FEDERATION, federation.to_string()),

@@ -62,20 +62,20 @@ impl Timing {
             // the others elect a new one (CheckQuorum).
             quorum_loss_probe_interval: Some(2 * millis(self.election_max)),
             enable_pre_vote: Some(true),
-            // A restarted leader must win a new election (design 4).
+            // A restarted leader must win a new election.
             enable_leader_restore: Some(false),
             allow_log_reversion: Some(false),
             max_payload_entries: self.batch_entries,
             max_append_entries: Some(4096),
             api_channel_size: Some(8192),
-            api_batch_capacity: 4096,
+            api_batch_capacity: Some(4096),
             broadcast_submitted_on_append: Some(true),
             install_snapshot_timeout: 600_000,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
             replication_lag_threshold: self.snapshot_entries.saturating_add(self.kept_entries),
             // `Purge` removes entries.
             max_in_snapshot_log_to_keep: u64::MAX,
-            backoff: "100ms 200ms 400ms ...2s".to_owned(),
+            backoff: Some("100ms 200ms 400ms ...2s".to_owned()),
             ..Config::default()
         };
 

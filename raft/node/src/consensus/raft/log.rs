@@ -6,7 +6,6 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::sync::Arc;
 
-use futures::Stream;
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use tokio::sync::oneshot;
@@ -18,8 +17,6 @@ use super::{Entry, LogId, Types, Vote};
 /// The maximum size in bytes of the entries in a message to a follower, well below the limit of
 /// gRPC messages.
 const MESSAGE_BYTES: usize = 2 * 1024 * 1024;
-/// The maximum size in bytes of the entries that are read together in order to apply them.
-const APPLY_BYTES: usize = 4 * 1024 * 1024;
 
 #[derive(Clone)]
 pub(crate) struct Log {
@@ -117,30 +114,6 @@ impl RaftLogReader<Types> for Log {
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         self.read(start, end, MESSAGE_BYTES)
-    }
-
-    /// Reads the log in pieces, so that applying a long one needs little memory.
-    async fn entries_stream<RB>(
-        &mut self,
-        range: RB,
-    ) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
-    where
-        RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
-    {
-        let (start, end) = bounds(&range);
-        let begin = (self.clone(), start, Vec::new().into_iter());
-        futures::stream::try_unfold(begin, move |(log, mut next, mut ready)| async move {
-            if let Some(entry) = ready.next() {
-                return Ok(Some((entry, (log, next, ready))));
-            }
-            if next >= end {
-                return Ok(None);
-            }
-            ready = log.read(next, end, APPLY_BYTES)?.into_iter();
-            next += ready.len() as u64;
-            let first = ready.next();
-            Ok(first.map(|entry: Entry| (entry, (log, next, ready))))
-        })
     }
 }
 

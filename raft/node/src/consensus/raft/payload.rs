@@ -72,8 +72,7 @@ impl fmt::Display for Payload {
 
 impl RaftPayload for Payload {
     type D = Command;
-    type NodeId = u64;
-    type Node = ();
+    type Membership = Membership;
 
     fn blank() -> Self {
         Self::with_basis(0)

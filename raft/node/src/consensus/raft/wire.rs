@@ -1,8 +1,6 @@
 //! Converts between openraft's types and the messages of the peer protocol.
 
-use openraft::raft::{
-    StreamAppendError, StreamAppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
-};
+use openraft::raft::{AppendError, AppendResult, TransferLeaderRequest, VoteRequest, VoteResponse};
 
 use super::codec::{self, CodecError};
 use super::{AppendEntries, Entry, LogId, Types, Vote};
@@ -53,7 +51,8 @@ pub(crate) fn vote_request(request: &VoteRequest<Types>) -> proto::VoteRequest {
     proto::VoteRequest {
         vote: Some(vote(&request.vote)),
         last: request.last_log_id.as_ref().map(log_id),
-        transfer: request.leadership_transfer,
+        transfer: request.leadership_transfer_from.is_some(),
+        transfer_from: request.leadership_transfer_from.as_ref().map(vote),
     }
 }
 
@@ -62,7 +61,7 @@ pub(crate) fn read_vote_request(
 ) -> Result<VoteRequest<Types>, WireError> {
     let mut read =
         VoteRequest::new(read_vote(request.vote.as_ref())?, request.last.as_ref().map(read_log_id));
-    read.leadership_transfer = request.transfer;
+    read.leadership_transfer_from = read_vote(request.transfer_from.as_ref()).ok();
     Ok(read)
 }
 
@@ -113,24 +112,26 @@ pub(crate) fn read_append(request: &proto::AppendRequest) -> Result<AppendEntrie
     })
 }
 
-pub(crate) fn append_reply(result: &StreamAppendResult<Types>) -> proto::AppendReply {
+pub(crate) fn append_reply(result: &AppendResult<Types>) -> proto::AppendReply {
     use proto::append_reply::Result as Reply;
     let result = match result {
         Ok(last) => Reply::Matched(proto::Matched { last: last.as_ref().map(log_id) }),
-        Err(StreamAppendError::Conflict(id)) => Reply::Conflict(log_id(id)),
-        Err(StreamAppendError::HigherVote(higher)) => Reply::Higher(vote(higher)),
+        Err(AppendError::Conflict { log_id: id, hint: _ }) => Reply::Conflict(log_id(id)),
+        Err(AppendError::HigherVote(higher)) => Reply::Higher(vote(higher)),
     };
     proto::AppendReply { result: Some(result) }
 }
 
 pub(crate) fn read_append_reply(
     reply: &proto::AppendReply,
-) -> Result<StreamAppendResult<Types>, WireError> {
+) -> Result<AppendResult<Types>, WireError> {
     use proto::append_reply::Result as Reply;
     match reply.result.as_ref().ok_or(WireError::Missing("result"))? {
         Reply::Matched(matched) => Ok(Ok(matched.last.as_ref().map(read_log_id))),
-        Reply::Conflict(id) => Ok(Err(StreamAppendError::Conflict(read_log_id(id)))),
-        Reply::Higher(higher) => Ok(Err(StreamAppendError::HigherVote(read_vote(Some(higher))?))),
+        Reply::Conflict(id) => {
+            Ok(Err(AppendError::Conflict { log_id: read_log_id(id), hint: None }))
+        }
+        Reply::Higher(higher) => Ok(Err(AppendError::HigherVote(read_vote(Some(higher))?))),
     }
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
+use openraft::raft::WriteOption;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use verbund_machine::Entry;
 
@@ -96,7 +97,7 @@ impl Batcher {
         self.local.counters.submit_batches.add(1);
         self.local.counters.submitted.add(commands.len() as u64);
 
-        let results = self.raft.client_write_many(commands).await;
+        let results = self.raft.client_write_many(commands, WriteOption::default()).await;
         let local = self.local.clone();
         tokio::spawn(async move {
             match results {
