@@ -10,8 +10,8 @@ use verbund_model::{ClusterName, NodeId, SiteName};
 
 use crate::tasks::{LocalObservations, Task};
 
-/// Returns true if a task would find a site lost, or end one of its leases, although it is away as
-/// announced.
+/// Returns true if a task would find a site lost or a node stalled, or end a lease, during an
+/// announced absence.
 pub(crate) fn is_postponed(
     task: &Task,
     state: &State,
@@ -20,6 +20,9 @@ pub(crate) fn is_postponed(
 ) -> bool {
     match task {
         Task::Ask(VoterFinding::Unreachable { site, .. }) => state.is_away(site, now),
+        Task::Ask(VoterFinding::NodeProgress { node, stalled: true, .. }) => {
+            state.is_node_away(*node, now)
+        }
         Task::Ask(VoterFinding::LeaseEnded { cluster, .. }) => {
             let is_away =
                 state.cluster(cluster).is_some_and(|held| state.is_away(&held.value.site, now));

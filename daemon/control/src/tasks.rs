@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use verbund_lease::{
     ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters,
 };
-use verbund_machine::State;
+use verbund_machine::{STALLED_LOSE_VOTES, State};
 use verbund_model::resource::{Cluster, Millis, SignedDirective, VoterFinding};
 use verbund_model::{ClusterName, Hash, KeyId, NodeId, SiteName, SuspensionName, WorkloadName};
 
@@ -14,6 +14,8 @@ use verbund_model::{ClusterName, Hash, KeyId, NodeId, SiteName, SuspensionName, 
 pub struct LocalObservations {
     /// For each active site, whether it is reachable.
     pub standings: BTreeMap<SiteName, Standing>,
+    /// Whether each node is silent or appends nothing. Nodes are left out while that is unclear.
+    pub stalled: BTreeMap<NodeId, bool>,
     /// Time since the agent of each cluster last asked this node for its lease, in milliseconds.
     pub asked: BTreeMap<ClusterName, u64>,
     /// The voters' reports of leases that they refuse or have not granted for some time.
@@ -51,7 +53,11 @@ pub enum Task {
 pub fn tasks(state: &State, observations: &LocalObservations) -> Vec<Task> {
     let open = observations.directives.keys().filter(|hash| state.directive(hash).is_none());
     let record = open.map(|hash| Task::Record(*hash));
-    record.chain(sites(state, observations)).chain(leases(state, observations)).collect()
+    record
+        .chain(sites(state, observations))
+        .chain(leases(state, observations))
+        .chain(nodes(state, observations))
+        .collect()
 }
 
 /// Returns the changes of coordinators that are due at `now`. An appointment comes first, because
@@ -96,6 +102,28 @@ fn sites<'a>(
             _ => None,
         }
     })
+}
+
+/// Returns questions about stalled nodes that another one could replace as a voter, and about those
+/// that follow the log again. A verdict about a whole site covers its nodes.
+fn nodes<'a>(
+    state: &'a State,
+    observations: &'a LocalObservations,
+) -> impl Iterator<Item = Task> + 'a {
+    let blocks_a_vote = |node: &NodeId| {
+        let planned = state.voter_target(state.applied().index);
+        let has_learners = !state.membership().0.learners.is_empty();
+        let is_present = state.node(node).is_some_and(|node| !state.is_lost(&node.value.site));
+        has_learners && is_present && planned.is_some_and(|planned| planned.contains(node))
+    };
+
+    let is_news = move |(node, stalled): &(&NodeId, &bool)| {
+        state.format() >= STALLED_LOSE_VOTES
+            && state.is_stalled(**node) != **stalled
+            && (!**stalled || blocks_a_vote(node))
+    };
+    let news = observations.stalled.iter().filter(is_news);
+    news.map(|(node, _)| Task::Ask(state.next_finding_about(*node)))
 }
 
 /// Returns L + m in milliseconds. A voter never states earlier than that that a lease has ended.

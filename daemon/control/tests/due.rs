@@ -16,6 +16,8 @@ mod leases;
 #[path = "../../../raft/machine/tests/rules/scenario.rs"]
 #[allow(dead_code, unused_imports)] // shared with the tests of the machine
 mod scenario;
+#[path = "due/stalls.rs"]
+mod stalls;
 #[path = "../../../raft/machine/tests/rules/support/mod.rs"]
 mod support;
 

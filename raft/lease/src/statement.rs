@@ -32,13 +32,19 @@ impl Statement {
     /// ```
     ///
     /// Kind, name and number are: 1, cluster, lease generation; or 2, site, presence (unreachable);
-    /// or 3, site, absence (returned). Names have at most 63 bytes.
+    /// or 3, site, absence (returned); or 4 (stalled) or 5 (follows again), the node's id as text,
+    /// and the number of earlier verdicts. Names have at most 63 bytes.
     #[must_use]
     pub fn message(&self) -> Vec<u8> {
         let (kind, name, number) = match &self.finding {
-            VoterFinding::LeaseEnded { cluster, generation } => (1, cluster.as_str(), *generation),
-            VoterFinding::Unreachable { site, presence } => (2, site.as_str(), *presence),
-            VoterFinding::Returned { site, presence } => (3, site.as_str(), *presence),
+            VoterFinding::LeaseEnded { cluster, generation } => {
+                (1, cluster.to_string(), *generation)
+            }
+            VoterFinding::Unreachable { site, presence } => (2, site.to_string(), *presence),
+            VoterFinding::Returned { site, presence } => (3, site.to_string(), *presence),
+            VoterFinding::NodeProgress { node, number, stalled } => {
+                (if *stalled { 4 } else { 5 }, node.to_string(), *number)
+            }
         };
         let mut body = Vec::with_capacity(78 + name.len());
         body.extend_from_slice(self.federation.0.as_bytes());

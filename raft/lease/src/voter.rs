@@ -53,6 +53,18 @@ impl VoterIdentity {
         self.state(VoterFinding::Returned { site, presence }, membership)
     }
 
+    /// Returns the statement that `node` has stalled, or follows the log again.
+    #[must_use]
+    pub const fn progress(
+        &self,
+        node: NodeId,
+        number: u64,
+        stalled: bool,
+        membership: MembershipId,
+    ) -> Statement {
+        self.state(VoterFinding::NodeProgress { node, number, stalled }, membership)
+    }
+
     /// This is private, because only [`Voter::close`] may state that a lease has ended.
     const fn state(&self, finding: VoterFinding, membership: MembershipId) -> Statement {
         let Self { federation, federation_generation, node } = *self;

@@ -105,7 +105,7 @@ impl State {
         }
     }
 
-    fn remember_plan(&mut self, index: u64) {
+    pub(crate) fn remember_plan(&mut self, index: u64) {
         let plan = voter_plan(self).voters;
         let last = self.tables.targets.iter().next_back().map(|(_, target)| &target.0);
         if last != Some(&plan) {

@@ -43,6 +43,7 @@ mod rotation;
 mod sealing;
 mod secret;
 mod site;
+pub(crate) mod stall;
 mod stored_data;
 mod succession;
 mod suspension;

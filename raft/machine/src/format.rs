@@ -8,7 +8,7 @@
 use verbund_identity::{Statement, StatementError};
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Action, DatabaseReport, ExceptionSubject, FailoverAuthority, UserRole,
+    Action, DatabaseReport, ExceptionSubject, FailoverAuthority, UserRole, VoterFinding,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
@@ -33,6 +33,9 @@ pub const FORMAT: u32 = 8;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
 pub const LISTED_RELEASES: u32 = 8;
+/// From this format on, a stalled node loses its vote, and lost or stalled nodes do not add to the
+/// number of voters.
+pub const STALLED_LOSE_VOTES: u32 = 8;
 /// From this format on, a workload keeps its customer until the customer withdraws its consent.
 pub(crate) const CONSENT_BINDS_CUSTOMER: u32 = 8;
 /// From this format on, agents report the data in their clusters. Plans follow it, and it keeps the
@@ -104,6 +107,9 @@ pub fn format_of(command: &Command) -> u32 {
         Command::Delete { kind, .. } => written_from(*kind),
         Command::ReviewEvidence { .. } | Command::EndException { .. } => 4,
         Command::OpenIncident { .. } => 5,
+        Command::SubmitVerdict { finding: VoterFinding::NodeProgress { .. }, .. } => {
+            STALLED_LOSE_VOTES
+        }
         Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
         Command::Propose { action: Action::AppointAdministrator { .. } }
         | Command::ReportDatabase { .. } => 6,

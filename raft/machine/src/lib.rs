@@ -62,7 +62,8 @@ pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
 pub use format::{
-    DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, RELEASES, RULES, SIGN_INS, STORED_DATA,
+    DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, RELEASES, RULES, SIGN_INS,
+    STALLED_LOSE_VOTES, STORED_DATA,
 };
 pub use impact::{Impact, Moved, Quorum};
 pub use log::{LogEntry, LogId, Membership};

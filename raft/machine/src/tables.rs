@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
+use crate::command::stall::Stall;
 use crate::command::{AwayPeriod, BeforeChange, LastPlaces};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
@@ -192,6 +193,7 @@ verbund_model::kinds!(tables! {
     gaps: GapEnd,
     before_changes: BeforeChange,
     last_places: LastPlaces,
+    stalls: Stall,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use verbund_model::resource::{Land, Site, Standing};
 use verbund_model::{NodeId, OrgName};
 
-use crate::format::SUSPENDED_LOSE_VOTES;
+use crate::format::{STALLED_LOSE_VOTES, SUSPENDED_LOSE_VOTES};
 use crate::state::State;
 
 pub const MAX_VOTERS: usize = 5;
@@ -51,7 +51,9 @@ struct Candidate {
     organisation: OrgName,
     land: Land,
     votes_now: bool,
-    /// Its site was found lost, and no pending verdict depends on the current voters.
+    /// It was found stalled, or its site lost.
+    down: bool,
+    /// It is down, and no pending verdict depends on the current voters.
     lost: bool,
     /// It is suspended, and no pending verdict depends on the current voters.
     suspended: bool,
@@ -60,7 +62,7 @@ struct Candidate {
 /// Plans the largest odd number of voters up to [`MAX_VOTERS`], with one for each organisation.
 /// Nodes are chosen in this order:
 ///
-/// 1. those whose site was not found lost
+/// 1. those that were not found stalled, and whose site was not found lost
 /// 2. those that are not suspended
 /// 3. current voters
 /// 4. those in Länder with fewer voters
@@ -73,13 +75,35 @@ pub fn voter_plan(state: &State) -> VoterPlan {
     let candidates = candidates(state);
     let organisations: BTreeSet<&OrgName> = candidates.iter().map(|c| &c.organisation).collect();
     let possible = organisations.len();
-    let size = possible.min(MAX_VOTERS);
+
+    let size = possible.min(MAX_VOTERS).min(reachable_size(state, &candidates));
     let size = if size.is_multiple_of(2) { size.saturating_sub(1) } else { size };
     let mut chosen = choose(&candidates, size);
     spread(&candidates, &mut chosen);
     VoterPlan {
         warnings: warnings(possible, &chosen),
         voters: chosen.iter().map(|c| c.node).collect(),
+    }
+}
+
+/// Returns the number of voters up to which the plan may grow. All planned voters take over
+/// together, so a plan that needs a node that is down would replace nobody.
+fn reachable_size(state: &State, candidates: &[Candidate]) -> usize {
+    if state.format() < STALLED_LOSE_VOTES {
+        return MAX_VOTERS;
+    }
+
+    let able = candidates.iter().filter(|candidate| candidate.votes_now || !candidate.down);
+    let organisations: BTreeSet<_> = able.map(|candidate| &candidate.organisation).collect();
+    organisations.len().max(state.membership().0.configs.last().map_or(1, BTreeSet::len))
+}
+
+impl State {
+    /// Returns the last index at which the current or the planned voters changed.
+    #[must_use]
+    pub fn last_change_of_voters(&self) -> u64 {
+        let planned = self.tables.targets.iter().next_back().map_or(0, |(index, _)| *index);
+        planned.max(self.membership().1.index)
     }
 }
 
@@ -91,12 +115,14 @@ fn candidates(state: &State) -> Vec<Candidate> {
     let candidate =
         |(node, site): (&crate::Held<verbund_model::resource::Node>, &crate::Held<_>)| {
             let site: &Site = &site.value;
+            let down = state.is_lost(&site.name) || state.is_stalled(node.value.id);
             Candidate {
+                down,
                 node: node.value.id,
                 organisation: site.organisation.clone(),
                 land: site.land,
                 votes_now: voting.is_some_and(|voters| voters.contains(&node.value.id)),
-                lost: settled && state.is_lost(&site.name),
+                lost: settled && down,
                 suspended: settled
                     && state.format() >= SUSPENDED_LOSE_VOTES
                     && is_suspended(state, site),

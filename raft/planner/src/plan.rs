@@ -178,6 +178,7 @@ pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> 
             };
             clusters.flat_map(|cluster| concerned(inventory, cluster, concerns)).collect()
         }
+        VoterFinding::NodeProgress { .. } => Vec::new(),
         VoterFinding::Returned { .. } => {
             inventory.unsettled().filter_map(|name| inventory.demands.get(name).cloned()).collect()
         }

@@ -101,6 +101,8 @@ pub fn cause(ui: &WebUi, description: &str) -> String {
         Some(VoterFinding::LeaseEnded { cluster, .. }) => {
             t!("page-cause-cluster", cluster = cluster.as_str())
         }
-        Some(VoterFinding::Returned { .. }) | None => verbund_texts::happened(description),
+        Some(VoterFinding::Returned { .. } | VoterFinding::NodeProgress { .. }) | None => {
+            verbund_texts::happened(description)
+        }
     }
 }

@@ -181,7 +181,7 @@ fn returns(export: &[u8], dead_sites: &[Outage]) -> Result<()> {
                     "entry {index} says that {site} has returned, but it was dead"
                 );
             }
-            VoterFinding::LeaseEnded { .. } => {}
+            VoterFinding::LeaseEnded { .. } | VoterFinding::NodeProgress { .. } => {}
         }
     }
     Ok(())

@@ -177,6 +177,7 @@ fn findings() -> Vec<VoterFinding> {
         VoterFinding::LeaseEnded { cluster: name("c"), generation: 1 },
         VoterFinding::Unreachable { site: name("s"), presence: 1 },
         VoterFinding::Returned { site: name("s"), presence: 2 },
+        VoterFinding::NodeProgress { node: NodeId::mint(0, 1), number: 0, stalled: true },
     ]
 }
 

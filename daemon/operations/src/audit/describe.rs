@@ -276,6 +276,10 @@ fn command_told(state: &State, command: &Command) -> String {
         C::SubmitVerdict { finding: VoterFinding::LeaseEnded { cluster, .. }, .. } => {
             t!("did-lease-ended", cluster = cluster.to_string())
         }
+        C::SubmitVerdict { finding: VoterFinding::NodeProgress { node, stalled, .. }, .. } => {
+            let node = node.to_string();
+            if *stalled { t!("did-stalled", node = node) } else { t!("did-follows", node = node) }
+        }
         C::OpenLease { cluster, .. } => t!("did-open-lease", cluster = cluster.to_string()),
         C::PlanNext { .. } => t!("did-plan-next"),
         C::Replan { workload } => t!("did-replan", workload = workload.to_string()),

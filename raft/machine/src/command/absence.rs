@@ -129,7 +129,9 @@ impl State {
         nodes.peek().is_some() && nodes.all(|(node, _)| self.is_node_away(node.value.id, now))
     }
 
-    fn is_node_away(&self, node: NodeId, now: Millis) -> bool {
+    /// Returns true during a node's announced absence.
+    #[must_use]
+    pub fn is_node_away(&self, node: NodeId, now: Millis) -> bool {
         self.absence(&node).is_some_and(|held| now < held.value.until)
     }
 

@@ -218,7 +218,7 @@ impl CommandContext<'_> {
                     here.iter().for_each(|copy| self.report(name, &copy.cluster, &reason));
                 }
             }
-            VoterFinding::Returned { .. } => {}
+            VoterFinding::Returned { .. } | VoterFinding::NodeProgress { .. } => {}
         }
     }
 

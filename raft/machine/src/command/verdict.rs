@@ -26,7 +26,12 @@ impl CommandContext<'_> {
         self.check_finding(finding)?;
         within(phrase::statements, statements.len() as u64, 2 * MAX_VOTERS as u64)?;
         self.check_majority(finding, statements)?;
+
         self.record(finding);
+        if matches!(finding, VoterFinding::NodeProgress { .. }) {
+            return Ok(self.changed());
+        }
+
         let living = |name: &WorkloadName| self.state.living(name).is_ok();
         let concerned = lost(&self.state.index.inventory, finding)
             .into_iter()
@@ -71,6 +76,7 @@ impl CommandContext<'_> {
                 self.check_presence(site, *presence, false)
             }
             VoterFinding::Returned { site, presence } => self.check_presence(site, *presence, true),
+            VoterFinding::NodeProgress { node, .. } => self.check_stall(*node, finding),
         }
     }
 
@@ -147,9 +153,10 @@ impl CommandContext<'_> {
         self.check_signature(finding, signed)
     }
 
-    /// Closes the lease, or updates the site's presence.
+    /// Closes the lease, or updates what is known about the site or node.
     fn record(&mut self, finding: &VoterFinding) {
         match finding {
+            VoterFinding::NodeProgress { node, stalled, .. } => self.record_stall(*node, *stalled),
             VoterFinding::LeaseEnded { cluster, .. } => {
                 let Some(lease) =
                     self.state.find::<Lease>(cluster).map(|found| found.value.clone())

@@ -185,6 +185,16 @@ pub enum VoterFinding {
         /// Number of the site's absence, which ends with this finding.
         presence: u64,
     },
+    /// A node has stalled, or follows the log again. This only decides who votes, and is not listed
+    /// among the verdicts. Needs log format 8.
+    NodeProgress {
+        /// Id of the node.
+        node: NodeId,
+        /// Number of earlier verdicts about the node.
+        number: u64,
+        /// Whether the node is silent or appends nothing.
+        stalled: bool,
+    },
 }
 
 /// The id of a set of voters. It is the log id of the entry that last changed the voters.
