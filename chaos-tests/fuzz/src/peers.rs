@@ -39,11 +39,16 @@ pub fn documents() -> Target {
     let hash = state.head().chain;
     let receipt = json!({"federation": hash, "directive": hash, "site": "nord", "node": 1, "heard": 1, "done": 2, "lines": 3});
 
+    let listed = state.clone();
+
     Target::one_of(vec![
         head(&scenario),
         directive(&scenario),
         Target::new([fuzzing::write_members(state)], move |input| {
             fuzzing::accepts_members(&first, input)
+        }),
+        Target::new([fuzzing::write_roster(state)], move |input| {
+            fuzzing::reads_roster(&listed, input)
         }),
         Target::new([json(&renewal)], |input| parsed::<Renewal>(input).is_some()),
         Target::new([json(&answer)], |input| parsed::<Answer>(input).is_some()),

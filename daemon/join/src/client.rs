@@ -318,6 +318,21 @@ pub async fn was_removed(
     Ok(membership.node == node && membership.removed)
 }
 
+/// Sends signed lists of the members to a node, the oldest first. This needs no client certificate,
+/// because the node may not know the caller yet. Fails if it does not answer.
+pub async fn offer_rosters(
+    dialer: &Dialer,
+    (addresses, pinned): (&[verbund_tls::Address], &Pinned),
+    rosters: &[impl Serialize + Sync],
+) -> Result<(), JoinError> {
+    let mut contact = Contact::connect(dialer, addresses, pinned).await?;
+    for roster in rosters {
+        // A refusal counts as an answer: release 0.4 lacks the route.
+        contact.send("the list of members", Method::POST, "/join/v1/roster", roster).await?;
+    }
+    Ok(())
+}
+
 /// Returns the time of a member's clock, in milliseconds since 1970. This does not need clocks that
 /// agree. Fails if the member does not answer.
 pub async fn clock_of(

@@ -37,6 +37,7 @@ impl Port for ControlPort {
         let (standings, asked) = (self.node.standings().await, self.node.asked().await);
         LocalObservations {
             standings,
+            stalled: self.node.stalled().await,
             asked,
             reports: self.node.expiry_reports().await,
             directives,

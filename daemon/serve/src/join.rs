@@ -24,7 +24,7 @@ use verbund_keys::AwsVerifier;
 use verbund_machine::State as Machine;
 use verbund_model::resource::{Admission, Der, Node, NodeStanding, SignedDirective, Site};
 use verbund_model::{Accepted, Command, Hash, NodeId, Outcome};
-use verbund_node::{Clock as _, NodeHandle, SubmitError, Submitted, SystemClock};
+use verbund_node::{Clock as _, NodeHandle, SignedRoster, SubmitError, Submitted, SystemClock};
 
 use self::challenge::Challenges;
 use self::limiter::Limiter;
@@ -60,6 +60,7 @@ pub fn router(node: NodeHandle, genesis: Vec<u8>) -> Router {
         .route("/join/v1/admissions/{hash}", get(admission))
         .route("/join/v1/nodes/{node}", get(membership))
         .route("/join/v1/nodes/{node}/exclusion", post(exclusion))
+        .route("/join/v1/roster", post(roster))
         .layer(DefaultBodyLimit::max(MAX_MESSAGE))
         .with_state(Arc::new(contact))
 }
@@ -118,6 +119,17 @@ async fn hello(
         name: federation.name.clone(),
         generation: federation.generation,
     }))
+}
+
+/// Receives a signed list of the members. The answer does not show whether this node uses it.
+async fn roster(
+    State(contact): State<Arc<Contact>>,
+    Extension(source): Extension<IpAddr>,
+    Json(signed): Json<SignedRoster>,
+) -> Result<StatusCode, Refused> {
+    contact.admit(source)?;
+    crate::start::waiting(|| contact.node.take_roster(&signed));
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Returns this node's clock. There is no rate limit, because a refusal would cost as much.

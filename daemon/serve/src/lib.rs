@@ -42,6 +42,7 @@ pub mod prometheus;
 mod publish;
 mod records;
 mod retention;
+mod rosters;
 mod rotation;
 mod rules;
 mod siem;
@@ -164,6 +165,8 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
         let connections = started.connections.clone();
         endless.spawn(async move { connections.serve(acceptor).await });
     }
+
+    endless.spawn(rosters::offer(started.node.clone(), start::dialer(config)?));
 
     // Wait for directives before serving users and agents, because their site may have been
     // excluded while this node was down. Limit the wait, because a disconnected site must still

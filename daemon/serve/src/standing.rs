@@ -89,9 +89,17 @@ pub async fn run(
 
 /// Returns the other members that accept connections, once for each of their anchors.
 pub fn members(state: &State, me: NodeId) -> Vec<(SiteName, Vec<Address>, Pinned)> {
+    contacts_of(state, |node| node != me)
+}
+
+/// Like [`members`], for the chosen nodes.
+pub fn contacts_of(
+    state: &State,
+    is_chosen: impl Fn(NodeId) -> bool,
+) -> Vec<(SiteName, Vec<Address>, Pinned)> {
     let federation = &state.federation().value.name;
     let mut all = Vec::new();
-    for (node, site) in state.active_nodes().filter(|(node, _)| node.value.id != me) {
+    for (node, site) in state.active_nodes().filter(|(node, _)| is_chosen(node.value.id)) {
         let for_peers =
             node.value.addresses.iter().filter(|address| address.network != API_NETWORK);
         let addresses: Vec<Address> =

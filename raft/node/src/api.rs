@@ -3,6 +3,7 @@
 pub(crate) mod directives;
 #[cfg(feature = "tamper")]
 mod hooks;
+mod rosters;
 pub(crate) mod status;
 pub(crate) mod tasks;
 mod view;
@@ -34,6 +35,7 @@ use crate::local::events::{Feed, Gone, Watch};
 use crate::peers::Peers;
 use crate::peers::gate::Gate;
 use crate::peers::inquiry::{Inquiries, NoAnswer};
+use crate::rosters::Rosters;
 use tasks::Tasks;
 
 pub(crate) struct Inner {
@@ -46,6 +48,7 @@ pub(crate) struct Inner {
     pub(crate) head_tracker: Arc<HeadTracker>,
     pub(crate) lease_voter: Arc<LeaseVoter>,
     pub(crate) rounds: Rounds,
+    pub(crate) rosters: Arc<Rosters>,
     pub(crate) directive_handler: Arc<DirectiveHandler>,
     pub(crate) submitter: Submitter,
     pub(crate) reads: Reads,
@@ -90,15 +93,7 @@ impl NodeHandle {
     }
 
     fn age(&self) -> Option<Duration> {
-        let metrics = self.0.raft.metrics();
-        let metrics = metrics.borrow_watched();
-        let leads = metrics.current_leader == Some(self.0.local.id.0);
-        // A single voter always leads.
-        if leads && metrics.membership_config.voter_ids().count() == 1 {
-            return Some(Duration::ZERO);
-        }
-        let acked = metrics.last_quorum_acked.as_ref().filter(|_| leads).map(|at| at.elapsed());
-        acked.into_iter().chain(self.0.local.published.age()).min()
+        age_of(&self.0.local, &self.0.raft)
     }
 
     /// Waits until `index` is applied here. Returns false if that takes longer than `wait`.
@@ -245,4 +240,17 @@ impl NodeHandle {
     pub async fn say_back_soon(&self) {
         self.0.rounds.say_back_soon().await;
     }
+}
+
+/// Returns the time since the last contact with the leader, or as leader, with a quorum.
+fn age_of(local: &Local, raft: &Raft) -> Option<Duration> {
+    let metrics = raft.metrics();
+    let metrics = metrics.borrow_watched();
+    let leads = metrics.current_leader == Some(local.id.0);
+    // A single voter always leads.
+    if leads && metrics.membership_config.voter_ids().count() == 1 {
+        return Some(Duration::ZERO);
+    }
+    let acked = metrics.last_quorum_acked.as_ref().filter(|_| leads).map(|at| at.elapsed());
+    acked.into_iter().chain(local.published.age()).min()
 }

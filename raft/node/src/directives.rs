@@ -11,6 +11,7 @@
 //! on disk.
 
 mod catch_up;
+mod contacts;
 mod gossip;
 mod handler;
 mod message;
@@ -23,6 +24,7 @@ pub use handler::AcceptedDirective;
 pub use refused::NotTaken;
 
 pub(crate) use catch_up::DirectiveCatchUp;
+pub(crate) use contacts::Contacts;
 pub(crate) use gossip::DirectiveGossip;
 pub(crate) use handler::{DirectiveHandler, NotHeard};
 pub(crate) use message::{answered, answering};

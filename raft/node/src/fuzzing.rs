@@ -21,6 +21,7 @@ use crate::local::proto;
 use crate::local::refusal::PeerRefusal;
 use crate::peers::missed_members::{MissedMembers, members_since};
 use crate::peers::processes::Twice;
+use crate::peers::roster::{ProvenRoster, Roster, SignedRoster};
 
 /// A kind of peer message.
 pub struct PeerMessage {
@@ -147,6 +148,27 @@ pub fn write_members(state: &State) -> Vec<u8> {
 #[must_use]
 pub fn accepts_members(state: &State, report: &[u8]) -> bool {
     MissedMembers::read(u64::MAX, report, state).is_some()
+}
+
+/// Returns the roster of a state, without signatures.
+#[must_use]
+pub fn write_roster(state: &State) -> Vec<u8> {
+    SignedRoster::unsigned(&Roster::of(state)).roster.into_bytes()
+}
+
+/// Returns true if a roster can be read. Panics if a node uses it without signatures.
+#[must_use]
+pub fn reads_roster(state: &State, roster: &[u8]) -> bool {
+    let roster = String::from_utf8_lossy(roster).into_owned();
+    let unsigned = SignedRoster { roster, signatures: [].into() };
+
+    let known = ProvenRoster::of(state);
+    for (_, site) in known.roster.nodes().take(1) {
+        assert!(
+            known.follow(&unsigned, site, |_, _| false, &verbund_identity::PureVerifier).is_none()
+        );
+    }
+    unsigned.read().is_some()
 }
 
 /// Returns the snapshot that a leader sends.

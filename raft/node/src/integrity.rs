@@ -400,6 +400,13 @@ impl HeadTracker {
             .collect()
     }
 
+    /// Returns the nodes that sent a message during the last few exchanges.
+    pub(crate) fn answering(&self) -> BTreeSet<NodeId> {
+        let (known_heads, recent) = (self.known_heads(), 6 * self.settings.interval);
+        let heard = known_heads.heard.iter().filter(|(_, (at, _))| at.elapsed() <= recent);
+        heard.map(|(node, _)| *node).collect()
+    }
+
     /// Returns the nodes that sent a message within `recent`, and whose disks have free space.
     pub(crate) fn with_room(&self, recent: Duration) -> BTreeSet<NodeId> {
         let known_heads = self.known_heads();

@@ -9,6 +9,7 @@
 
 mod beat;
 mod lease_voter;
+mod progress;
 mod refusals;
 mod round;
 pub(crate) mod service;

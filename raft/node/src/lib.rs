@@ -12,6 +12,7 @@
 //! | `local` | identity, clock, applied state, event feed, alarms, counters, signature checks, messages between nodes |
 //! | `directive_store` | directives and receipts on disk, and whom they distrust |
 //! | `peers` | connections, trust and routes, the check of every call, questions between daemons |
+//! | `rosters` | signed lists of the members, for nodes that missed changes (architecture/majority.md) |
 //! | `consensus` | the Raft group: log, state machine, snapshots, members, reads, writes |
 //! | `integrity` | signed heads, which reveal forks and become checkpoints (architecture/state.md) |
 //! | `leases` | this voter's part in leases, and the detection of unreachable sites (lease.md) |
@@ -36,6 +37,7 @@ mod leases;
 mod local;
 mod peers;
 mod recovery;
+mod rosters;
 mod supervisor;
 
 pub use api::NodeHandle;
@@ -58,6 +60,7 @@ pub use local::events::{Gone, Watch};
 #[cfg(feature = "tamper")]
 pub use local::tamper;
 pub use peers::inquiry::{Inquiries, MAX_ANSWER, MAX_QUESTION, NoAnswer};
+pub use peers::roster::SignedRoster;
 pub use peers::route::route_to;
 pub use peers::transport::{bundle_of, routes_of};
 pub use recovery::{

@@ -22,12 +22,14 @@ use crate::local::proto::heads_client::HeadsClient;
 use crate::local::proto::inquiry_client::InquiryClient;
 use crate::local::proto::lease_client::LeaseClient;
 use crate::local::proto::raft_client::RaftClient;
+use crate::local::proto::rosters_client::RostersClient;
 use crate::local::refusal::PeerRefusal;
 
 pub(crate) mod gate;
 pub(crate) mod inquiry;
 pub(crate) mod missed_members;
 pub(crate) mod processes;
+pub(crate) mod roster;
 pub(crate) mod route;
 pub(crate) mod transport;
 
@@ -102,6 +104,10 @@ impl Peers {
 
     pub(crate) fn directives(&self, node: NodeId) -> DirectivesClient<Channel> {
         DirectivesClient::new(self.channel(node)).max_decoding_message_size(MAX_EXCHANGE)
+    }
+
+    pub(crate) fn rosters(&self, node: NodeId) -> RostersClient<Channel> {
+        RostersClient::new(self.channel(node)).max_decoding_message_size(MAX_EXCHANGE)
     }
 
     /// Returns a request with the metadata that names its sender and receiver.

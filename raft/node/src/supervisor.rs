@@ -34,7 +34,7 @@ use crate::consensus::submit::{Edge, Submitter};
 use crate::directive_store::DirectiveStore;
 use crate::directives::service::DirectivesService;
 use crate::directives::{
-    DirectiveCatchUp, DirectiveGossip, DirectiveHandler, OldGenerationNotifier,
+    Contacts, DirectiveCatchUp, DirectiveGossip, DirectiveHandler, OldGenerationNotifier,
 };
 use crate::integrity::service::HeadsService;
 use crate::integrity::{Exchange, HeadTracker, MemberCatchUp};
@@ -54,6 +54,7 @@ use crate::local::proto::heads_server::HeadsServer;
 use crate::local::proto::inquiry_server::InquiryServer;
 use crate::local::proto::lease_server::LeaseServer;
 use crate::local::proto::raft_server::RaftServer;
+use crate::local::proto::rosters_server::RostersServer;
 use crate::local::published::Published;
 use crate::local::ring::Ring;
 use crate::local::verifier::{CachedVerifier, Helpers, signed_by};
@@ -63,6 +64,8 @@ use crate::peers::inquiry::{MAX_CONCURRENT, MAX_QUESTION};
 use crate::peers::transport::Transport;
 use crate::peers::{KEEPALIVE, MAX_EXCHANGE, MAX_MESSAGE, Peers};
 use crate::recovery::{LogEndReader, is_restored};
+use crate::rosters::Rosters;
+use crate::rosters::service::RostersService;
 use config::{NodeConfig, NodeParts, StartError};
 
 /// The maximum number of peers that wait for an exchange of directives.
@@ -155,8 +158,14 @@ impl NodeHandle {
         let head_tracker = Arc::new(head_tracker?);
         let last = last.map_or(0, |last| last.index);
         let log = (store.log().clone(), last);
-        let lease_voter =
-            Arc::new(LeaseVoter::new(local.clone(), raft.clone(), signer.clone(), refusals, log));
+        let lease_voter = Arc::new(LeaseVoter::new(
+            local.clone(),
+            raft.clone(),
+            head_tracker.clone(),
+            signer.clone(),
+            refusals,
+            log,
+        ));
         let rounds =
             Rounds { local: local.clone(), peers: peers.clone(), lease_voter: lease_voter.clone() };
 
@@ -168,6 +177,8 @@ impl NodeHandle {
             peers: peers.clone(),
             directive_store: directive_store.clone(),
             reported_members: Arc::default(),
+            roster: Mutex::default(),
+            calls_voters_back: false.into(),
             members_changed,
             networks: config.networks.clone(),
             accepts_nothing: config.accepts_nothing,
@@ -177,6 +188,9 @@ impl NodeHandle {
         });
         // Set trust and routes before the first handshake.
         transport.follow();
+        let rosters = Rosters::open(transport.clone(), signer.clone(), &store)?;
+        let contacts = Contacts::open(local.clone(), head_tracker.clone(), &store)?;
+
         let log_end = LogEndReader {
             local: local.clone(),
             log: store.log().clone(),
@@ -212,6 +226,7 @@ impl NodeHandle {
             head_tracker,
             lease_voter,
             rounds,
+            rosters,
             directive_handler,
             submitter,
             reads,
@@ -220,7 +235,7 @@ impl NodeHandle {
             disk,
             store: Mutex::new(Some(store)),
         }));
-        node.spawn_tasks(&config, incoming, raft_service, purge);
+        node.spawn_tasks(&config, incoming, raft_service, purge, contacts);
         Ok(node)
     }
 
@@ -230,6 +245,7 @@ impl NodeHandle {
         incoming: Incoming,
         raft_service: RaftService,
         purge: Purge,
+        contacts: Contacts,
     ) {
         let Inner {
             local,
@@ -251,10 +267,14 @@ impl NodeHandle {
             local: local.clone(),
             gossip: gossip.clone(),
             raft: raft.clone(),
-            site: site.clone(),
+            transport: transport.clone(),
+            silent_before: contacts.silent_before(),
             limit: config.hear,
         };
         tasks.spawn("catch up on directives", catch_up.run());
+        tasks.spawn("record silent sites", contacts.run());
+        tasks.spawn("collect rosters", self.0.rosters.clone().collect());
+        tasks.spawn("find members without a leader", self.find_members());
         tasks.spawn("follow members in the transport", transport.clone().run());
         let heads = head_tracker.clone();
         let signed = Box::new(move || {
@@ -347,6 +367,7 @@ impl NodeHandle {
             submitter: self.0.submitter.clone(),
             reads: self.0.reads.clone(),
         };
+        let rosters = RostersService { gate: gate.clone(), rosters: self.0.rosters.clone() };
         let archive = ArchiveService { gate: gate.clone(), archive: self.0.archive.clone() };
 
         async move {
@@ -366,6 +387,7 @@ impl NodeHandle {
                 .add_service(
                     DirectivesServer::new(directives).max_decoding_message_size(MAX_EXCHANGE),
                 )
+                .add_service(RostersServer::new(rosters).max_decoding_message_size(MAX_EXCHANGE))
                 .add_service(ForwardServer::new(forward).max_decoding_message_size(MAX_MESSAGE))
                 .add_service(ArchiveServer::new(archive).max_decoding_message_size(MAX_MESSAGE))
                 .serve_with_incoming(incoming);

@@ -26,6 +26,11 @@ impl NodeHandle {
         role(&self.0.raft.metrics().borrow_watched()) == Role::Leader
     }
 
+    /// Returns whether each node is silent or appends nothing, as far as this voter is sure.
+    pub async fn stalled(&self) -> std::collections::BTreeMap<NodeId, bool> {
+        self.0.lease_voter.stalled().await
+    }
+
     /// Returns the voters' reports of leases that they refuse or have not granted for some time.
     /// Only the leader collects them.
     pub async fn expiry_reports(

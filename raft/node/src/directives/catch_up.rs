@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
@@ -13,6 +13,8 @@ use verbund_model::{NodeId, SiteName};
 use super::gossip::DirectiveGossip;
 use crate::consensus::raft::Raft;
 use crate::local::Local;
+use crate::peers::roster::Roster;
+use crate::peers::transport::Transport;
 
 /// The pause before the next request to a peer that did not answer.
 const AGAIN: Duration = Duration::from_millis(50);
@@ -24,8 +26,10 @@ pub(crate) struct DirectiveCatchUp {
     pub(crate) local: Arc<Local>,
     pub(crate) gossip: Arc<DirectiveGossip>,
     pub(crate) raft: Raft,
-    pub(crate) site: SiteName,
-    /// How long a node without a vote waits for a majority.
+    pub(crate) transport: Arc<Transport>,
+    /// The sites that were silent already before a short restart.
+    pub(crate) silent_before: BTreeSet<SiteName>,
+    /// How long every node waits for a majority of all sites, before less may do.
     pub(crate) limit: Duration,
 }
 
@@ -130,6 +134,7 @@ impl DirectiveCatchUp {
             return;
         }
 
+        let since = Instant::now();
         let mut answered: BTreeSet<NodeId> = BTreeSet::new();
         let mut asked: BTreeSet<NodeId> = BTreeSet::new();
         let mut calls = FuturesUnordered::new();
@@ -138,14 +143,13 @@ impl DirectiveCatchUp {
             // A new node only knows the sites of the genesis document, which may all be gone. The
             // log adds the others meanwhile, and directives may exclude some.
             let sites = self.sites();
-            let heard = sites
-                .iter()
-                .filter(|(node, _)| answered.contains(node))
-                .map(|(_, site)| site.clone());
-            if is_majority(&sites, &heard.chain([self.site.clone()]).collect()) {
+            if self.is_majority(&sites, &answered)
+                || (since.elapsed() >= self.limit && self.is_enough_after_wait(&answered))
+            {
                 return;
             }
 
+            let sites = self.all_nodes();
             asked.retain(|node| sites.contains_key(node));
             let new = sites.into_keys().filter(|node| asked.insert(*node));
             calls.extend(new.map(|node| self.ask(node)));
@@ -154,6 +158,53 @@ impl DirectiveCatchUp {
                 () = tokio::time::sleep(LOOK_AGAIN) => {}
             }
         }
+    }
+
+    fn is_majority(&self, sites: &BTreeMap<NodeId, SiteName>, answered: &BTreeSet<NodeId>) -> bool {
+        let heard = answered.iter().filter_map(|node| sites.get(node));
+        is_majority(sites, &heard.chain([&self.transport.site]).cloned().collect())
+    }
+
+    /// Returns true if the answers suffice, although most sites in this node's state are silent.
+    fn is_enough_after_wait(&self, answered: &BTreeSet<NodeId>) -> bool {
+        if self.gossip.has_twin() || self.local.participation.is_restored() {
+            return false;
+        }
+
+        // Sites may have joined and left while this node was offline.
+        let proven = self.transport.roster();
+        let agreed = proven.as_ref().filter(|proven| proven.sites_agree);
+        let mut sites = agreed.map_or_else(|| self.sites(), |proven| self.listed(&proven.roster));
+        if self.is_majority(&sites, answered) {
+            return true;
+        }
+
+        let voters = match &proven {
+            Some(proven) => proven.roster.voters().clone(),
+            None => self.voters().into_iter().map(NodeId).collect(),
+        };
+        let nodes = self.all_nodes();
+        let counts = |voter: &&NodeId| {
+            **voter == self.local.id || (answered.contains(voter) && nodes.contains_key(voter))
+        };
+        let has_voters = voters.iter().filter(counts).count() * 2 > voters.len();
+
+        sites.retain(|node, site| answered.contains(node) || !self.silent_before.contains(site));
+        has_voters && self.is_majority(&sites, answered)
+    }
+
+    /// Like [`Self::sites`], from a roster.
+    fn listed(&self, roster: &Roster) -> BTreeMap<NodeId, SiteName> {
+        let is_other = |(node, site): &(NodeId, &SiteName)| {
+            *node != self.local.id && !self.transport.directive_store.distrusts_node(*node, site)
+        };
+        roster.nodes().filter(is_other).map(|(node, site)| (node, site.clone())).collect()
+    }
+
+    /// Returns the nodes to ask: those of the state, and those of a newer roster.
+    fn all_nodes(&self) -> BTreeMap<NodeId, SiteName> {
+        let listed = self.transport.roster().map(|proven| self.listed(&proven.roster));
+        listed.into_iter().flatten().chain(self.sites()).collect()
     }
 
     /// Returns the other nodes that no directive excludes, and their sites.
@@ -169,7 +220,7 @@ impl DirectiveCatchUp {
     async fn ask(&self, node: NodeId) -> NodeId {
         while !self.gossip.exchange_with(node).await {
             tokio::time::sleep(AGAIN).await;
-            if !self.gossip.others().contains(&node) {
+            if !self.all_nodes().contains_key(&node) {
                 return std::future::pending().await;
             }
         }

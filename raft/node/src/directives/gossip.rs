@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use tokio::sync::mpsc;
@@ -72,6 +72,8 @@ pub(crate) struct DirectiveGossip {
     pub(crate) peers: Arc<Peers>,
     directive_store: Arc<DirectiveStore>,
     busy: Busy,
+    /// When a peer last reported another process of this node.
+    twin_reported: Mutex<Option<Instant>>,
     answer_handler: OnceLock<Weak<dyn AnswerHandler>>,
 }
 
@@ -86,6 +88,7 @@ impl DirectiveGossip {
             peers,
             directive_store,
             busy: Busy::default(),
+            twin_reported: Mutex::default(),
             answer_handler: OnceLock::new(),
         }
     }
@@ -237,9 +240,17 @@ impl DirectiveGossip {
             self.say(route, peer, message).await?;
         }
         if reply.beside && self.waits_for_others() {
+            *self.twin_reported.lock().unwrap_or_else(PoisonError::into_inner) =
+                Some(Instant::now());
             return Err("another process of this node called that peer a moment ago".to_owned());
         }
         Ok(())
+    }
+
+    /// Returns true if a peer has just reported another process of this node.
+    pub(super) fn has_twin(&self) -> bool {
+        let reported = self.twin_reported.lock().unwrap_or_else(PoisonError::into_inner);
+        reported.is_some_and(|at| at.elapsed() < ANSWER_TIMEOUT)
     }
 
     #[cfg(not(feature = "tamper"))]

@@ -14,9 +14,11 @@ use verbund_model::resource::{Der, SignedFinding, VoterFinding};
 use verbund_model::{ClusterName, NodeId, SiteName};
 use verbund_store::{LogStore, Tables};
 
+use super::progress::Progress;
 use super::refusals;
 use super::view::CurrentState;
 use crate::consensus::raft::Raft;
+use crate::integrity::HeadTracker;
 use crate::local::boottime::boottime;
 use crate::local::{HeadSigner, Local};
 
@@ -38,6 +40,8 @@ pub(crate) enum NotFound {
         /// The presence number in the verdict. It rises each time the site is lost or returns.
         asked: u64,
     },
+    #[error("this voter has another view of node {0}")]
+    OtherProgress(NodeId),
     #[error("cannot sign with the node's key: {0}")]
     Sign(String),
 }
@@ -55,6 +59,7 @@ fn how(standing: Option<Standing>) -> &'static str {
 struct Table {
     voter: Voter,
     liveness: Liveness,
+    progress: Progress,
     /// When each cluster's agent last sent a current request ([`is_current_request`]), whether it
     /// was granted or not.
     asked: BTreeMap<ClusterName, Tick>,
@@ -91,6 +96,7 @@ fn settings(state: &State) -> LivenessSettings {
 pub(crate) struct LeaseVoter {
     local: Arc<Local>,
     raft: Raft,
+    head_tracker: Arc<HeadTracker>,
     signer: Arc<dyn HeadSigner>,
     log: LogStore,
     tables: Tables,
@@ -104,6 +110,7 @@ impl LeaseVoter {
     pub(crate) fn new(
         local: Arc<Local>,
         raft: Raft,
+        head_tracker: Arc<HeadTracker>,
         signer: Arc<dyn HeadSigner>,
         (tables, memory): (Tables, Memory),
         (log, last): (LogStore, u64),
@@ -116,10 +123,17 @@ impl LeaseVoter {
         let now = boottime();
         let liveness = Liveness::new(settings(&local.published.state()), now);
         let voter = Voter::start(identity, memory, last);
-        let table = Table { voter, liveness, asked: BTreeMap::new(), reports: BTreeMap::new() };
+        let table = Table {
+            voter,
+            liveness,
+            progress: Progress::default(),
+            asked: BTreeMap::new(),
+            reports: BTreeMap::new(),
+        };
         Self {
             local,
             raft,
+            head_tracker,
             signer,
             log,
             tables,
@@ -205,6 +219,12 @@ impl LeaseVoter {
         table.asked.retain(|cluster, _| current.state.cluster(cluster).is_some());
         table.reports.retain(|_, (at, _)| now.saturating_sub(*at) <= RECENT);
         table.liveness.look(now);
+        table.progress.look(&self.local, &self.head_tracker, &current.state, now);
+    }
+
+    pub(crate) async fn stalled(&self) -> BTreeMap<NodeId, bool> {
+        let LivenessSettings { silence, restart, .. } = settings(&self.local.published.state());
+        self.table.lock().await.progress.stalled(silence + restart, boottime())
     }
 
     /// Returns the status of each site, as this voter sees it.
@@ -278,6 +298,16 @@ impl LeaseVoter {
                 self.judge(site, *presence, true).await?
             }
             VoterFinding::Returned { site, presence } => self.judge(site, *presence, false).await?,
+            &VoterFinding::NodeProgress { node, number, stalled } => {
+                let agrees = self.stalled().await.get(&node) == Some(&stalled);
+                let table = self.table.lock().await;
+                let current =
+                    CurrentState::take(&self.local, &self.raft).await.ok_or(NotFound::Stopped)?;
+                if !agrees || current.state.next_finding_about(node) != *finding {
+                    return Err(NotFound::OtherProgress(node));
+                }
+                table.voter.identity().progress(node, number, stalled, current.effective())
+            }
         };
         let (signer, message) = (self.signer.clone(), statement.message());
         let signed = tokio::task::spawn_blocking(move || signer.sign(&message)).await;

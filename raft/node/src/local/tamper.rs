@@ -35,6 +35,8 @@ pub enum Defence {
     Recall,
     /// A node does not take part while another process runs under its id.
     Alone,
+    /// A node without a leader uses rosters, and opens reverse connections to the voters.
+    FindMembers,
 }
 
 #[derive(Default)]
@@ -69,6 +71,10 @@ impl Tamper {
 
     fn plan(&self) -> MutexGuard<'_, Plan> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn switch_on(&self, defence: Defence) {
+        self.plan().off.remove(&defence);
     }
 
     pub fn switch_off(&self, defence: Defence) {

@@ -2,6 +2,7 @@
 //! removed and excluded members are treated accordingly a moment later.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -14,6 +15,7 @@ use verbund_tls::{Bundle, Domain, Keeper, PeerConnections, Route, Trust};
 
 use super::Peers;
 use super::missed_members::ReportedMembers;
+use super::roster::{ProvenRoster, SignedRoster};
 use super::route::route_to;
 use crate::directive_store::DirectiveStore;
 use crate::local::Local;
@@ -77,7 +79,7 @@ pub fn bundle_of(state: &State, current: &Bundle) -> Bundle {
 /// Returns the anchors of a site that its new anchor replaces. For each of them, also returns the
 /// CAs below it that are still valid: those in the state, and the new anchor, which the old one has
 /// signed.
-fn leaving(site: &Site) -> BTreeMap<KeyId, BTreeSet<KeyId>> {
+pub(super) fn leaving(site: &Site) -> BTreeMap<KeyId, BTreeSet<KeyId>> {
     let Some(succession) = &site.succession else { return BTreeMap::new() };
     let cas = site
         .authorities
@@ -181,6 +183,10 @@ pub(crate) struct Transport {
     pub(crate) peers: Arc<Peers>,
     pub(crate) directive_store: Arc<DirectiveStore>,
     pub(crate) reported_members: Arc<ReportedMembers>,
+    /// The newest roster that was proven to this process.
+    pub(crate) roster: Mutex<Option<Arc<ProvenRoster>>>,
+    /// True while this node keeps reverse connections to the voters, although it has a listener.
+    pub(crate) calls_voters_back: AtomicBool,
     /// Notified when sites or nodes changed, or the state jumped to a snapshot.
     pub(crate) members_changed: Arc<Notify>,
     pub(crate) networks: BTreeSet<String>,
@@ -226,14 +232,19 @@ impl Transport {
         let current = self.trust.bundle();
         let told = self.reported_members.get(&state);
 
-        // A joining node gets trust and routes that are newer than its own state. They are used
-        // until the state has caught up.
-        let is_behind = state.applied().index + 1 < self.given;
+        let is_behind = self.is_joining(&state);
         let (mut bundle, mut routes) = if is_behind {
             (current.clone(), BTreeMap::clone(&self.connections.routes()))
         } else {
             (bundle_of(&state, &current), routes_of(&state, self.local.id, &self.networks))
         };
+        let mut voters = state.membership().0.voters();
+        if let Some(proven) = self.roster() {
+            self.trust.set_profile(proven.roster.profile.clone());
+            proven.roster.update(&state, &self.networks, (&mut bundle, &mut routes));
+            routes.remove(&self.local.id);
+            voters.extend(proven.roster.voters());
+        }
         if let Some(told) = &told {
             told.add_domains(&state, &mut bundle);
             for (node, route) in
@@ -249,7 +260,13 @@ impl Transport {
         routes.retain(|node, route| {
             !self.directive_store.distrusts_node(*node, &route.id.trust_domain.site)
         });
-        let known: BTreeSet<NodeId> = routes.keys().copied().collect();
+        let to_voters = self.calls_voters_back.load(Ordering::Relaxed);
+        let called_back = routes.iter().filter(|(node, route)| {
+            self.accepts_nothing
+                || (to_voters && voters.contains(node) && !route.addresses.is_empty())
+        });
+        let called_back: BTreeSet<NodeId> = called_back.map(|(node, _)| *node).collect();
+
         for told in to_notify(&state, &self.site, &self.networks).into_iter().filter(|_| !is_behind)
         {
             routes.entry(told.key).or_insert(told.route);
@@ -257,8 +274,70 @@ impl Transport {
         let reached: BTreeSet<NodeId> = routes.keys().copied().collect();
         self.peers.forget(|node| reached.contains(&node));
         self.connections.set_routes(routes);
-        self.keep(&mut keepers, &known);
+        self.keep(&mut keepers, &called_back);
         closed
+    }
+
+    /// Returns true while a joining node uses the trust and routes that it got at its admission,
+    /// because they are newer than its state.
+    fn is_joining(&self, state: &State) -> bool {
+        state.applied().index + 1 < self.given
+    }
+
+    /// Returns the proven roster, as long as it is newer than the state and none of its signers is
+    /// excluded.
+    pub(crate) fn roster(&self) -> Option<Arc<ProvenRoster>> {
+        let held = self.roster.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
+        let is_void = held
+            .signers
+            .iter()
+            .any(|(node, site)| self.directive_store.distrusts_node(*node, site));
+        (!is_void && held.roster.index > self.local.published.index()).then_some(held)
+    }
+
+    /// Uses a roster if it follows from the state or from the proven one, and adds to what is known.
+    /// Returns true if so.
+    pub(crate) fn take_roster(&self, signed: &SignedRoster) -> bool {
+        #[cfg(feature = "tamper")]
+        if !self.local.defends(crate::local::tamper::Defence::FindMembers) {
+            return false;
+        }
+
+        // The voters in the state of a joining node may have been excluded long ago.
+        let state = self.local.published.state();
+        if self.is_joining(&state) {
+            return false;
+        }
+
+        let follow = |known: &ProvenRoster| {
+            let is_excluded =
+                |node, site: &SiteName| self.directive_store.distrusts_node(node, site);
+            known.follow(signed, &self.site, is_excluded, &*self.local.verifier)
+        };
+        let (own, held) = (ProvenRoster::of(&state), self.roster());
+        let rank = |proven: &ProvenRoster| (proven.roster.index, proven.sites_agree);
+        let next = held.as_deref().into_iter().chain([&own]).filter_map(follow).max_by_key(rank);
+        let Some(next) = next.filter(|next| Some(rank(next)) > held.as_deref().map(rank)) else {
+            return false;
+        };
+
+        tracing::info!(
+            index = next.roster.index,
+            "received a newer list of members; using it until the log arrives"
+        );
+        *self.roster.lock().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(next));
+        self.members_changed.notify_one();
+        true
+    }
+
+    /// Starts or stops keeping reverse connections to the voters. Those in use stay open.
+    pub(crate) fn call_voters_back(&self, wanted: bool) {
+        #[cfg(feature = "tamper")]
+        let wanted = wanted && self.local.defends(crate::local::tamper::Defence::FindMembers);
+
+        if self.calls_voters_back.swap(wanted, Ordering::Relaxed) != wanted {
+            self.members_changed.notify_one();
+        }
     }
 
     /// Installs a bundle if it differs from `current`. Returns how many connections were closed
@@ -304,12 +383,9 @@ impl Transport {
         }
     }
 
-    fn keep(&self, keepers: &mut BTreeMap<NodeId, Keeper>, known: &BTreeSet<NodeId>) {
-        if !self.accepts_nothing {
-            return;
-        }
-        keepers.retain(|node, _| known.contains(node));
-        for node in known {
+    fn keep(&self, keepers: &mut BTreeMap<NodeId, Keeper>, called_back: &BTreeSet<NodeId>) {
+        keepers.retain(|node, _| called_back.contains(node));
+        for node in called_back {
             keepers.entry(*node).or_insert_with(|| self.connections.keep_reverse(*node));
         }
     }

@@ -40,7 +40,7 @@ fn sign(signed: &mut SignedDirective, key: &SoftwareKey) {
 }
 
 /// Returns an exclusion of a site, signed by the only coordinator.
-fn exclusion(cluster: &Cluster, site: usize) -> SignedDirective {
+pub fn exclusion(cluster: &Cluster, site: usize) -> SignedDirective {
     let mut signed = unsigned(cluster, site);
     sign(&mut signed, &cluster.coordinator.key);
     signed

@@ -13,6 +13,7 @@ mod inquiries;
 mod kit;
 mod leases;
 mod life;
+mod majorities;
 mod old_disks;
 mod recovery;
 mod restored;
