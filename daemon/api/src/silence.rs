@@ -17,7 +17,7 @@ use crate::status::{NodeStatus, SiteStatus, Status};
 pub const HEARD_MS: Millis = 2_000;
 /// A node that has sent nothing for longer than this counts as unresponsive.
 pub const SILENT_MS: Millis = 10_000;
-/// Age at which an agent's report is too old. Agents report at least every five minutes.
+/// Age at which an agent's report is too old. It is repeated or confirmed every five minutes.
 const REPORT_MS: Millis = 10 * 60 * 1000;
 
 /// Why the current state of a site or a cluster is unknown. Times in milliseconds since 1970.

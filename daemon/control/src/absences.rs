@@ -39,7 +39,7 @@ pub(crate) fn is_postponed(
     }
 }
 
-fn asks(observations: &LocalObservations, cluster: &ClusterName) -> bool {
+pub(crate) fn asks(observations: &LocalObservations, cluster: &ClusterName) -> bool {
     observations.asked.get(cluster).is_some_and(|age| *age <= RECENT)
 }
 

@@ -12,7 +12,7 @@ use verbund_model::Command;
 use verbund_model::resource::{MembershipId, SignedFinding, VoterFinding};
 use verbund_model::view::Kind;
 
-use crate::absences::{Departures, is_postponed};
+use crate::absences::{Departures, asks, is_postponed};
 use crate::port::{Port, Said};
 use crate::search::Search;
 use crate::tasks::{LocalObservations, Task, coordinators, ended_suspensions, lease_facts, tasks};
@@ -103,7 +103,7 @@ impl<P: Port> Controller<P> {
         let now = Instant::now();
         self.later.retain(|_, later| later.at + MAX_RETRY_DELAY > now);
 
-        let due = self.due(&state, now).await;
+        let due = self.due(&state, &observations, now).await;
         let clock = self.port.now().max(state.time());
         let urgent = tasks(&state, &observations)
             .into_iter()
@@ -130,7 +130,12 @@ impl<P: Port> Controller<P> {
 
     /// Returns the workloads to replan, and other tasks that became due with time. The search runs
     /// the planner, so it has its own thread and does not happen in every round.
-    async fn due(&mut self, state: &Arc<State>, now: Instant) -> Vec<Task> {
+    async fn due(
+        &mut self,
+        state: &Arc<State>,
+        observations: &LocalObservations,
+        now: Instant,
+    ) -> Vec<Task> {
         if now < self.due_at {
             return Vec::new();
         }
@@ -138,6 +143,9 @@ impl<P: Port> Controller<P> {
         let mut others = coordinators(state, clock);
         others.extend(ended_suspensions(state, clock));
         others.extend(state.has_month_to_close(clock).then_some(Task::CloseMonth));
+        let unheard = state.due_confirmation(clock, |cluster| asks(observations, cluster));
+        others.extend(unheard.map(|except| Task::Confirm { except }));
+
         let state = Arc::clone(state);
         let mut search = std::mem::take(&mut self.search);
         let look = move || (search.look(&state, clock), search);
@@ -176,6 +184,9 @@ impl<P: Port> Controller<P> {
                 self.port
                     .say(Command::Delete { kind: Kind::NodeAbsence, name: node.to_string() })
                     .await
+            }
+            Task::Confirm { except } => {
+                self.port.say(Command::ConfirmObservations { except: except.clone() }).await
             }
             Task::CloseMonth => self.port.say(Command::CloseMonth {}).await,
             Task::Replan(workload) => {

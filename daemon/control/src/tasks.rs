@@ -1,6 +1,6 @@
 //! Determines the tasks of the leader from the state and this node's observations.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_lease::{
     ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters,
@@ -44,6 +44,8 @@ pub enum Task {
     EndAbsence(NodeId),
     /// Close the next statements whose month is over.
     CloseMonth,
+    /// Confirm the observations of the agents that report only changes.
+    Confirm { except: BTreeSet<ClusterName> },
 }
 
 /// Returns the due tasks, the most urgent first. Does not include the batches of verdicts, because

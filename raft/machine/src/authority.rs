@@ -274,12 +274,14 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::PlanNext { .. }
         | C::Replan { .. }
         | C::CloseMonth {}
+        | C::ConfirmObservations { .. }
         | C::ReportCrypto { .. }
         | C::RetireCoordinator { .. }
         | C::InstallCoordinators { .. }
         | C::ConfirmAnchor { .. } => Needed::Node,
         C::RegisterStart { cluster }
         | C::Observe { cluster, .. }
+        | C::UpdateObservation { cluster, .. }
         | C::ReportCopies { cluster, .. }
         | C::ReportDatabase { cluster, .. }
         | C::ReportData { cluster, .. }

@@ -203,6 +203,10 @@ impl CommandContext<'_> {
             C::WithdrawConsent { workload } => self.withdraw_consent(workload),
             C::RegisterStart { cluster } => self.register_start(cluster),
             C::Observe { cluster, observation } => self.observe(cluster, observation),
+            C::UpdateObservation { cluster, allocatable, foreign, ready, impairment } => {
+                self.update_observation(cluster, allocatable, foreign, *ready, impairment)
+            }
+            C::ConfirmObservations { except } => Ok(self.confirm_observations(except)),
             C::ApplyWorkload { name, organisation, customer, spec, expect, emergency } => {
                 let (organisation, customer, spec) =
                     (organisation.clone(), customer.clone(), spec.clone());

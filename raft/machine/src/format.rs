@@ -28,7 +28,7 @@ use crate::state::State;
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 /// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back; workloads have `hold`; changes cover releases; a new session ends the oldest |
-/// | 8 | agents report stored data; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes |
+/// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes |
 pub const FORMAT: u32 = 8;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
@@ -41,6 +41,9 @@ pub(crate) const CONSENT_BINDS_CUSTOMER: u32 = 8;
 /// From this format on, agents report the data in their clusters. Plans follow it, and it keeps the
 /// secrets of a deleted workload.
 pub const STORED_DATA: u32 = 8;
+/// From this format on, agents report only changes of their observations, and the leader confirms
+/// the rest.
+pub const QUIET_AGENTS: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.
@@ -144,6 +147,7 @@ pub fn format_of(command: &Command) -> u32 {
         Command::ApplyEvidence { evidence } if evidence.kind.is_of_rules() => RULES,
         Command::RequestException { subject: ExceptionSubject::Place(_), .. }
         | Command::ReportVulnerability { .. } => RULES,
+        Command::UpdateObservation { .. } | Command::ConfirmObservations { .. } => QUIET_AGENTS,
         Command::ReportData { .. }
         | Command::ChooseStandby { .. }
         | Command::RelocateWithKeptFiles { .. }

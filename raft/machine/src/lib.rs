@@ -14,6 +14,7 @@
 //! **Never in this crate**: clocks, randomness, I/O, tokio, floating point, unordered maps, or a
 //! panic, whatever the bytes.
 
+mod agent_news;
 pub mod alarm;
 pub mod apply;
 mod authenticate;

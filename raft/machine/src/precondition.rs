@@ -61,6 +61,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ReportVulnerability { .. }
         | C::ReportCrypto { .. }
         | C::CloseMonth {}
+        | C::ConfirmObservations { .. }
         | C::ProveCoordinator {}
         | C::RetireCoordinator { .. }
         | C::DeclareLost { .. }
@@ -132,6 +133,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::CordonCluster { name: cluster, .. }
         | C::RemoveCluster { name: cluster }
         | C::RegisterStart { cluster }
+        | C::UpdateObservation { cluster, .. }
         | C::Observe { cluster, .. } => about::<Cluster>(state, cluster),
         C::ApplyEvidence { evidence } => about::<Evidence>(state, &evidence.name),
         C::DeleteEvidence { name } | C::ReviewEvidence { name, .. } => {

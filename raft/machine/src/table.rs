@@ -104,6 +104,16 @@ impl<R: Row> Table<R> {
         })
     }
 
+    /// Returns true if a row differs from `before` whose key `matters`. It costs as much as
+    /// [`Self::differences`].
+    pub(crate) fn differs(&self, before: &Self, matters: impl Fn(&R::Key) -> bool) -> bool {
+        before.rows.diff(&self.rows).any(|item| match item {
+            DiffItem::Add(key, _)
+            | DiffItem::Update { new: (key, _), .. }
+            | DiffItem::Remove(key, _) => matters(key),
+        })
+    }
+
     /// Returns the changes that turn `before`, or an empty table, into this one. The cost depends
     /// on the difference if one table was derived from the other.
     pub(crate) fn changes<'a>(

@@ -8,7 +8,7 @@ use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
-use crate::command::{AwayPeriod, BeforeChange, LastPlaces};
+use crate::command::{AwayPeriod, BeforeChange, LastPlaces, QuietUntil};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
@@ -194,6 +194,7 @@ verbund_model::kinds!(tables! {
     before_changes: BeforeChange,
     last_places: LastPlaces,
     stalls: Stall,
+    quiet_agents: QuietUntil,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

@@ -537,6 +537,14 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::NodeAbsence(absence()) },
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
+        Command::ConfirmObservations { except: [name("c")].into() },
+        Command::UpdateObservation {
+            cluster: name("c"),
+            allocatable: observation().allocatable,
+            foreign: observation().foreign,
+            ready: true,
+            impairment: String::new(),
+        },
         Command::ReportData {
             cluster: name("c"),
             workload: name("w"),

@@ -111,3 +111,24 @@ async fn stopping_copy_ends_the_lease_of_an_absent_site() {
     }
     assert_eq!(scene.after(SILENT, false).await, ["away", "lease ended"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn observation_is_confirmed_only_while_its_agent_asks() {
+    for asks in [false, true] {
+        let mut scene = Scene::new();
+        let later = {
+            let scenario = &mut *scene.leader.node.0.lock().unwrap();
+            let (cluster, ready) = (name("c-site-b"), true);
+            let (allocatable, foreign, impairment) = Default::default();
+            let update =
+                Command::UpdateObservation { cluster, allocatable, foreign, ready, impairment };
+            scenario.federation.act(&scenario.agent("c-site-b"), update);
+            scenario.federation.clock += AWAY / 2;
+            scenario.federation.clock
+        };
+        assert_eq!(scene.after(Standing::Reachable, asks).await, ["away"]);
+
+        let cluster = scene.leader.state().cluster(&name("c-site-b")).unwrap().value.clone();
+        assert_eq!(cluster.observation.unwrap().measured >= later, asks);
+    }
+}

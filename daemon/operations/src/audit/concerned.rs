@@ -311,6 +311,8 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                     | C::ReportCrypto { .. }
                     | C::RegisterStart { .. }
                     | C::Observe { .. }
+                    | C::UpdateObservation { .. }
+                    | C::ConfirmObservations { .. }
                     | C::ReportCopies { .. }
                     | C::Receipt { .. }
                     | C::ReportDatabase {

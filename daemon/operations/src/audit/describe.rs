@@ -285,7 +285,10 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Replan { workload } => t!("did-replan", workload = workload.to_string()),
         C::ReportCrypto { .. } => t!("did-report-crypto"),
         C::RegisterStart { cluster } => t!("did-agent-start", cluster = cluster.to_string()),
-        C::Observe { cluster, .. } => t!("did-observe", cluster = cluster.to_string()),
+        C::ConfirmObservations { .. } => t!("did-confirm-observations"),
+        C::Observe { cluster, .. } | C::UpdateObservation { cluster, .. } => {
+            t!("did-observe", cluster = cluster.to_string())
+        }
         C::ReportCopies { cluster, .. } => t!("did-report-copies", cluster = cluster.to_string()),
         C::Receipt { cluster, workload, .. } => {
             t!("did-receipt", workload = workload.to_string(), cluster = cluster.to_string())

@@ -75,6 +75,7 @@ did-plan-next = hat die Planung der nächsten Fachverfahren gestartet
 did-replan = hat die Planung von { $workload } neu gestartet
 did-report-crypto = hat gemeldet, welche Kryptografie er unterstützt
 did-agent-start = ist als Agent von { $cluster } gestartet
+did-confirm-observations = hat die Messwerte der Cluster bestätigt, deren Agenten keine Änderung melden
 did-observe = hat Messwerte von { $cluster } gemeldet
 did-report-copies = hat den Zustand der Kopien auf { $cluster } gemeldet
 did-receipt = hat die Quittung gesendet, dass { $workload } auf { $cluster } gestoppt ist

@@ -75,6 +75,7 @@ did-plan-next = started planning the next workloads
 did-replan = started planning { $workload } again
 did-report-crypto = reported which cryptography it supports
 did-agent-start = started as the agent of { $cluster }
+did-confirm-observations = confirmed the measurements of clusters whose agents report no change
 did-observe = reported measurements from { $cluster }
 did-report-copies = reported the state of the copies on { $cluster }
 did-receipt = sent the receipt that { $workload } is stopped on { $cluster }

@@ -137,6 +137,7 @@ impl CommandContext<'_> {
         self.forget_exceptions(&ExceptionSubject::Place(subject));
         self.resolve_incidents(name);
         self.forget_stored_at(name);
+        self.state.tables.quiet_agents.take(name);
 
         self.revoke(&agent);
         self.delete::<ClusterAddresses>(name);
@@ -151,6 +152,9 @@ impl CommandContext<'_> {
         let started =
             Cluster { incarnation: self.index, ..self.existing::<Cluster>(name)?.value.clone() };
         self.put(started);
+
+        // The new agent may be unable to measure, or of a release that promises nothing.
+        self.state.tables.quiet_agents.take(name);
         Ok(self.changed())
     }
 

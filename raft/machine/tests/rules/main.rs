@@ -35,6 +35,7 @@ mod order_history;
 mod orders;
 mod organisations;
 mod placements;
+mod quiet_agents;
 mod random_databases;
 mod random_federations;
 mod random_files;

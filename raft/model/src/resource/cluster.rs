@@ -75,7 +75,7 @@ pub struct Cluster {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Observation {
-    /// Time of the measurement by the agent's clock, in milliseconds since 1970.
+    /// Time at which the measurement was last reported or confirmed, in milliseconds since 1970.
     pub measured: Millis,
     /// Version of the cluster's API server.
     pub kubernetes: KubernetesVersion,
