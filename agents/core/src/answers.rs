@@ -50,7 +50,7 @@ pub(crate) fn digest(template: &Value) -> String {
 
 /// Answers by the digest of the pod template, and the image's name in the manifest. An annotation
 /// of the namespace stores them.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct StoredAnswers<A>(BTreeMap<String, BTreeMap<String, A>>);
 
 impl<A> Default for StoredAnswers<A> {

@@ -186,6 +186,17 @@ impl DesiredCopy {
         !self.manifests.is_empty() || !self.sealed_manifests.is_empty()
     }
 
+    /// Returns the size of its manifests and secrets.
+    #[must_use]
+    pub fn bytes(&self) -> usize {
+        let of_secret = |secret: &DesiredSecret| match &secret.content {
+            SecretContent::Opened { data } => data.values().map(|text| text.0.len()).sum(),
+            SecretContent::Closed { .. } => 0_usize,
+        };
+        let sealed = self.secrets.iter().chain(self.sealed_manifests.iter()).map(of_secret);
+        self.manifests.iter().map(Document::len).chain(sealed).sum()
+    }
+
     /// Returns the copy for an agent of a release without databases, if it needs another one.
     #[must_use]
     pub fn without_database(&self) -> Option<Self> {
@@ -297,6 +308,9 @@ pub struct Desired {
     /// Cluster-scoped kinds that the cluster's operator allows in manifests.
     pub cluster_kinds: BTreeSet<ApiKind>,
     pub workloads: BTreeMap<WorkloadName, Arc<DesiredCopy>>,
+    /// True if the log accepts updates of an observation, and keeps its time current.
+    #[serde(default)]
+    pub takes_updates: bool,
 }
 
 impl Desired {
@@ -309,6 +323,7 @@ impl Desired {
             lease: None,
             cluster_kinds: BTreeSet::new(),
             workloads: BTreeMap::new(),
+            takes_updates: false,
         }
     }
 }

@@ -140,7 +140,7 @@ fn needs(template: &Value) -> Vec<Need> {
 }
 
 /// The start commands of a copy's images.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Images {
     known: StoredAnswers<ImageConfig>,
     /// The images whose command is unknown, each with the reason.

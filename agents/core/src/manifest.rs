@@ -241,7 +241,9 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
 /// Returns the metadata that the manifests set for the workload's namespace.
 #[must_use]
 pub fn of_namespace(copy: &DesiredCopy) -> Option<Value> {
-    let mut all = copy.manifests.iter().map(|document| document.to_value());
+    // A document's text is canonical, so most need not be parsed.
+    let likely = copy.manifests.iter().filter(|one| one.as_str().contains(r#""kind":"Namespace""#));
+    let mut all = likely.map(|document| document.to_value());
     all.find(|body| body["apiVersion"] == "v1" && body["kind"] == "Namespace")
         .map(|mut body| body["metadata"].take())
 }

@@ -203,7 +203,7 @@ fn search(value: &mut Value, found: &mut impl FnMut(&mut String)) {
 }
 
 /// The references to a copy's images.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mirror {
     known: StoredAnswers<String>,
     /// The images that could not be copied, each with the reason. The copy uses their names in the
@@ -237,6 +237,9 @@ impl Mirror {
 
     /// Returns the references for an object, or `None` if it certainly needs none.
     pub(crate) fn references(&self, manifest: &Manifest) -> Option<References<'_>> {
+        if *self == Self::default() {
+            return None;
+        }
         let known = self.known.of_template(&template(&manifest.key.kind, &manifest.body));
         (known.is_some() || !self.pending.is_empty())
             .then_some(References { known, pending: &self.pending })

@@ -35,7 +35,12 @@ pub struct Context<'a> {
     pub database: Option<&'a Database<'a>>,
     /// The owner's order to delete everything that a former copy left.
     pub order: Option<&'a Clearing>,
+    /// The result of [`render`] for the same copy and context, if the caller has kept it.
+    pub rendered: Option<&'a Rendered>,
 }
+
+/// The objects of a copy, or the reason why it has none.
+pub type Rendered = Result<Vec<DesiredObject>, Unfit>;
 
 /// An object of the desired state, as it is applied.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,7 +87,10 @@ impl OwnObjects<'_> {
 
 /// Returns the objects of a copy in the order of application, without those of [`base`]. A copy
 /// that is stopping has the same objects as an active one, and a copy that is gone has none.
-pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredObject>, Unfit> {
+pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Rendered {
+    if let Some(rendered) = context.rendered {
+        return rendered.clone();
+    }
     if matches!(copy.role, DesiredRole::Gone { .. }) {
         return Ok(Vec::new());
     }

@@ -30,9 +30,6 @@ use crate::{database, events, logs, measure, pods, rules, stop};
 
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Interval between checks of all workloads. They are necessary because only pods and
-    /// namespaces are watched.
-    pub resync: Duration,
     /// Limit for one request.
     pub timeout: Duration,
     /// Pause before the first of three retries of a request. Each further pause is three times as
@@ -46,10 +43,8 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        let (resync, timeout) = (Duration::from_secs(15), Duration::from_secs(10));
         Self {
-            resync,
-            timeout,
+            timeout: Duration::from_secs(10),
             pause: Duration::from_millis(100),
             registries: None,
             images_to: None,
@@ -79,7 +74,6 @@ impl KubeDriver {
         let mut tasks = JoinSet::new();
         tasks.spawn(watches::namespaces(client.clone(), Arc::clone(&watched)));
         tasks.spawn(watches::pods(client.clone(), Arc::clone(&watched)));
-        tasks.spawn(resync(Arc::clone(&watched), options.resync));
         let server = Server::new(client, options.timeout, options.pause);
         let Options { registries, images_to: site_registry, .. } = options;
         let images =
@@ -371,12 +365,4 @@ fn waits_for(live: &Value) -> String {
     let conditions = live["status"]["conditions"].as_array().into_iter().flatten();
     let holds = conditions.filter(|condition| condition["status"] == "True");
     holds.filter_map(|condition| condition["message"].as_str()).collect::<Vec<_>>().join("; ")
-}
-
-/// Marks all workloads for a check at an interval.
-async fn resync(watched: Arc<Watched>, every: Duration) {
-    loop {
-        tokio::time::sleep(every).await;
-        watched.changes.mark_all(watched.ours());
-    }
 }

@@ -8,7 +8,7 @@
 //!   from a manifest goes through the ServiceAccount of the workload (`Impersonate-User`), which
 //!   RBAC and an admission policy confine to its namespace (`deploy/kubernetes`).
 //! - **Reads**: pods and namespaces are watched, so that a stop is noticed at once. Other objects
-//!   are listed after a change and at each [`Options::resync`], for each workload through its own
+//!   are listed whenever the agent checks a workload, for each workload through its own
 //!   ServiceAccount. Lists are read from the store, never from a cache, because receipts depend on
 //!   them.
 //! - **Stopped** means that the kubelet has confirmed it. Before the agent deletes a pod of an

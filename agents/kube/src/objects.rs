@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::{StreamExt as _, TryStreamExt as _};
 use kube::api::{DeleteParams, Patch, PatchParams, Preconditions, PropagationPolicy};
 use serde_json::Value;
+use tokio::time::Instant;
 use verbund_agent_core::{
     Deletion, Object, ObjectKey, ObservedObject, Origin, Scope, TryOutcome, names,
 };
@@ -23,6 +24,9 @@ use crate::unread::Unread;
 /// Interval of complete searches for objects of a workload. Other searches only look at kinds where
 /// some were found.
 const SWEEP: Duration = Duration::from_secs(600);
+/// With many workloads, the interval is this time for each of them. A search lists about a hundred
+/// kinds.
+const SWEEP_SHARE: Duration = Duration::from_secs(30);
 /// Maximum age of the known kinds during a search.
 const KINDS: Duration = Duration::from_secs(60);
 pub const MAX_PARALLEL: usize = 8;
@@ -250,7 +254,7 @@ impl Objects {
         let known = self.known().await?;
 
         let mut lists = Vec::new();
-        let sweeps = has_namespace && self.sweeps(workload);
+        let sweeps = has_namespace && self.sweeps(workload, wanted);
         for (kind, found) in
             known.iter().filter(|(kind, found)| found.listable && found.preferred && !skipped(kind))
         {
@@ -410,7 +414,7 @@ impl Objects {
     /// Returns the workloads that have cluster-scoped objects in this cluster.
     pub async fn with_cluster_objects(&self) -> Result<BTreeSet<WorkloadName>, KubeError> {
         let known = self.known().await?;
-        let sweeps = is_due(self.lock_cluster().swept);
+        let sweeps = is_due(self.lock_cluster().swept, SWEEP);
         let traced = self.lock_cluster().kinds.clone();
 
         let mut lists = Vec::new();
@@ -468,8 +472,12 @@ impl Objects {
             .is_some_and(|trace| trace.kinds.iter().any(|other| same_kind(other, kind)))
     }
 
-    fn sweeps(&self, workload: &WorkloadName) -> bool {
-        is_due(self.lock_namespaced().get(workload).and_then(|trace| trace.swept))
+    fn sweeps(&self, workload: &WorkloadName, wanted: &BTreeSet<ObjectKey>) -> bool {
+        let traces = self.lock_namespaced();
+        // A namespace without wanted objects is deleted if it looks empty (I20).
+        let sharing = if wanted.is_empty() { 1 } else { traces.len() };
+        let interval = SWEEP.max(SWEEP_SHARE * u32::try_from(sharing).unwrap_or(u32::MAX));
+        is_due(traces.get(workload).and_then(|trace| trace.swept), interval)
     }
 
     /// Forgets data that is only needed while a workload has a namespace.
@@ -497,8 +505,8 @@ const fn rights<'a>(workload: &'a WorkloadName, object: &Object, scope: Scope) -
     }
 }
 
-fn is_due(swept: Option<Instant>) -> bool {
-    swept.is_none_or(|at| at.elapsed() >= SWEEP)
+fn is_due(swept: Option<Instant>, interval: Duration) -> bool {
+    swept.is_none_or(|at| at.elapsed() >= interval)
 }
 
 /// Compares group and kind only, because all versions show the same objects.

@@ -35,6 +35,29 @@ fn config_map(namespace: &str) -> Object {
     Object::seal(key, Origin::Manifest, body)
 }
 
+#[tokio::test(start_paused = true)]
+async fn many_workloads_share_the_searches_of_unused_kinds() {
+    let server = Scripted::default();
+    let mut wanted = std::collections::BTreeMap::new();
+    for workload in (0..100).map(|number| format!("w{number}")) {
+        let path = format!("/api/v1/namespaces/{workload}");
+        let metadata = json!({ "name": workload, "labels": { names::WORKLOAD: workload } });
+        server.says_always("GET", &path, Answer::Json(json!({ "metadata": metadata })));
+        server.says_always("GET", &format!("{path}/pods"), list(&[]));
+        wanted.insert(name(&workload), [ObjectKey::new("v1", "Pod", Some(&workload), "a")].into());
+    }
+    // This copy is gone.
+    wanted.insert(name("w0"), [].into());
+
+    let driver = driver(&server);
+    let searches = |of| server.asked("GET", &format!("/api/v1/namespaces/{of}/configmaps")).len();
+    for (minutes, expected) in [(0, [1, 1]), (10, [2, 1]), (40, [3, 2])] {
+        tokio::time::advance(Duration::from_secs(60 * minutes)).await;
+        driver.observe(&wanted).await.unwrap();
+        assert_eq!(["w0", "w1"].map(searches), expected, "after {minutes} more minutes");
+    }
+}
+
 #[tokio::test]
 async fn transient_errors_are_retried() {
     let server = Scripted::default();

@@ -237,6 +237,8 @@ impl Watch {
             if let Some(update) = self.take(message)? {
                 return Ok(update);
             }
+            // Parsing hundreds of copies in a row would delay the lease.
+            tokio::task::yield_now().await;
         }
     }
 
@@ -260,6 +262,7 @@ impl Watch {
                 }
 
                 self.desired.index = commit.index;
+                self.desired.takes_updates = commit.takes_updates;
                 self.desired.lease = serde_json::from_slice(&commit.lease).map_err(nonsense)?;
                 self.desired.cluster_kinds =
                     serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
@@ -365,6 +368,7 @@ impl Sent {
             lease: serde_json::to_vec(&desired.lease)?,
             cluster_kinds: serde_json::to_vec(&desired.cluster_kinds)?,
             whole: !self.began,
+            takes_updates: desired.takes_updates,
         })));
 
         self.began = true;

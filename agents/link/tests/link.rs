@@ -207,6 +207,7 @@ async fn served() -> Served {
     let (site, stranger) = (Site::new("alpha"), Site::new("beta"));
     let desired = Desired {
         index: 10,
+        takes_updates: true,
         lease: Some(DesiredLease {
             generation: 1,
             opened: 5,

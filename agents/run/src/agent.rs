@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use tokio::runtime::Handle;
+use tokio::task::JoinSet;
 use verbund_agent_core::Driver;
 use verbund_keys::Signer;
 
@@ -16,7 +18,7 @@ use crate::reporting::{self, Outbox};
 use crate::state::Shared;
 use crate::uplink::Uplink;
 use crate::watching::{self, AgentError, Recovered};
-use crate::{databases, files, leasing, starting};
+use crate::{databases, files, leasing, measuring, starting};
 
 /// The dependencies of an agent.
 pub struct Parts<D, U> {
@@ -33,6 +35,7 @@ pub struct Agent<D, U> {
     shared: Arc<Shared>,
     outbox: Arc<Outbox>,
     parts: Parts<D, U>,
+    workers: Option<Handle>,
 }
 
 impl<D: Driver, U: Uplink> Agent<D, U> {
@@ -48,7 +51,14 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
                 text
             });
         let shared = Shared::new(config, parts.clock.clone());
-        Self { outbox: Outbox::new(shared.clone()), shared, parts }
+        Self { outbox: Outbox::new(shared.clone()), shared, parts, workers: None }
+    }
+
+    /// Moves rendering and the work in the cluster to another runtime. Otherwise they share the
+    /// threads that serve the connection to the daemon.
+    #[must_use]
+    pub fn working_on(self, workers: Handle) -> Self {
+        Self { workers: Some(workers), ..self }
     }
 
     /// Returns a handle that answers guards, also while the agent runs.
@@ -95,18 +105,16 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
 
     /// Registers a start, and works under it until the federation generation ends.
     async fn run_until_recovery(&self) -> Result<Recovered, AgentError> {
-        let Self { shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions } } =
-            self;
+        let Self {
+            shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions }, ..
+        } = self;
         let mut author =
             Author::new(uplink.clone(), signer.clone(), clock.clone(), sessions.clone());
-        let reconciler = Reconciler::new(shared.clone(), driver.clone(), outbox.clone());
 
         let registered = async move {
             let generation = starting::register(shared, &mut author).await;
             let working = async {
                 tokio::join!(
-                    databases::sample(shared.clone(), driver.clone(), outbox.clone()),
-                    files::watch(shared.clone(), driver.clone(), outbox.clone()),
                     leasing::renew(shared.clone(), uplink.clone()),
                     reporting::report(shared.clone(), outbox.clone(), author),
                 )
@@ -118,11 +126,36 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
             .await
         };
 
-        // These also run while the agent cannot register, because exclusive copies must be stopped
+        // This also runs while the agent cannot register, because exclusive copies must be stopped
         // once their lease has expired.
-        let measuring = reporting::measure(shared.clone(), driver.clone(), outbox.clone());
-        beside(registered, async { tokio::join!(reconciler.run(), measuring) }).await
+        let mut task = JoinSet::new();
+        let workers = self.workers.clone().unwrap_or_else(Handle::current);
+        task.spawn_on(work(shared.clone(), driver.clone(), outbox.clone()), &workers);
+
+        let passing_on_panic = async {
+            if let Some(Err(error)) = task.join_next().await
+                && let Ok(panic) = error.try_into_panic()
+            {
+                std::panic::resume_unwind(panic);
+            }
+        };
+        let recovered = beside(registered, passing_on_panic).await?;
+
+        // No check may report into the next federation generation.
+        task.shutdown().await;
+        Ok(recovered)
     }
+}
+
+/// Does all work in the cluster. It is one task, so that the lease ends if any part of it blocks.
+/// Never returns.
+async fn work<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbox: Arc<Outbox>) {
+    tokio::join!(
+        measuring::measure(shared.clone(), driver.clone(), outbox.clone()),
+        Reconciler::new(shared.clone(), driver.clone(), outbox.clone()).run(),
+        databases::sample(shared.clone(), driver.clone(), outbox.clone()),
+        files::watch(shared, driver, outbox),
+    );
 }
 
 /// Runs `background` until `main` has ended.

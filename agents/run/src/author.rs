@@ -6,13 +6,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use verbund_agent_core::Membership;
 use verbund_agent_link::{LinkError, Sessions};
-use verbund_identity::{Envelope, Statement, key_id};
+use verbund_identity::Statement;
 use verbund_keys::{SignError, Signer, files};
 use verbund_model::resource::Millis;
-use verbund_model::{Accepted, Command, KeyId, Outcome, Refusal};
+use verbund_model::{Accepted, Command, Outcome, Refusal};
 
 use crate::blocking::off_runtime;
 use crate::clock::Clock;
@@ -106,11 +107,10 @@ struct Session {
     next: u64,
 }
 
-/// Signs and submits commands in the agent's name, one at a time.
+/// Signs and submits commands in the agent's name.
 pub struct Author<U> {
     uplink: U,
-    signer: Arc<dyn Signer>,
-    key: KeyId,
+    key: verbund_keys::Author,
     clock: Arc<dyn Clock>,
     store: SessionStore,
     session: Option<(Sessions, Session)>,
@@ -129,11 +129,10 @@ impl<U: Uplink> Author<U> {
         clock: Arc<dyn Clock>,
         store: SessionStore,
     ) -> Self {
-        let key = key_id(signer.public_key());
+        let key = verbund_keys::Author::new(signer);
         let validity = VALIDITY - RandomState::new().hash_one(()) % VALIDITY_SPREAD;
         Self {
             uplink,
-            signer,
             key,
             clock,
             store,
@@ -157,27 +156,37 @@ impl<U: Uplink> Author<U> {
         Some(Membership { federation: sessions.federation, generation: session.generation })
     }
 
-    /// Signs a command and waits for its outcome. After [`AuthorError::Link`] the command may have
-    /// been applied.
-    pub async fn submit(&mut self, command: &Command) -> Result<Outcome, AuthorError> {
-        for _ in 0..2 {
+    /// Signs commands with one signature, submits them side by side, and returns the outcome of each.
+    /// The log applies them in any order. After [`AuthorError::Link`] a command may have been applied.
+    ///
+    /// Fails if nothing was submitted.
+    pub async fn submit_all(
+        &mut self,
+        commands: Vec<Command>,
+    ) -> Result<Vec<Result<Outcome, AuthorError>>, AuthorError> {
+        let mut statements = Vec::new();
+        for command in commands {
             let (sessions, session) = self.session().await?;
             let sequence = self.sequence(session).await?;
-            let envelope = self.sign(&sessions, session.number, sequence, command.clone())?;
-            let outcome = self.uplink.submit(envelope).await?;
-            match &outcome {
-                // The session is no longer valid. Try once with another one.
-                refused if rejects_session(refused) => self.session = None,
-                _ => return Ok(outcome),
-            }
+            statements.push(self.statement(&sessions, session.number, sequence, command));
         }
-        Err(AuthorError::Session(
-            "the federation does not know the sessions that this agent opened".to_owned(),
-        ))
+
+        let envelopes = self.key.sign_batch(&statements)?;
+        let outcomes =
+            join_all(envelopes.iter().map(|one| self.uplink.submit(one.to_bytes()))).await;
+
+        let judge = |outcome: Result<Outcome, LinkError>| match outcome? {
+            refused if rejects_session(&refused) => {
+                self.session = None;
+                Err(AuthorError::Session("the federation has rejected the last one".to_owned()))
+            }
+            outcome => Ok(outcome),
+        };
+        Ok(outcomes.into_iter().map(judge).collect())
     }
 
-    /// Like [`Author::submit`], for a command that must not be applied twice. While the outcome is
-    /// unknown, the same envelope is submitted again, and the federation applies it at most once.
+    /// Submits a command that must not be applied twice. While the outcome is unknown, the same
+    /// envelope is submitted again, and the federation applies it at most once.
     ///
     /// Fails if nothing was submitted, or if the daemon refused the envelope.
     pub async fn submit_once(&mut self, command: &Command) -> Result<Outcome, AuthorError> {
@@ -280,13 +289,22 @@ impl<U: Uplink> Author<U> {
         sequence: u64,
         command: Command,
     ) -> Result<Vec<u8>, AuthorError> {
-        let statement = Statement::new(
+        Ok(self.key.sign(&self.statement(sessions, session, sequence, command))?.to_bytes())
+    }
+
+    fn statement(
+        &self,
+        sessions: &Sessions,
+        session: u64,
+        sequence: u64,
+        command: Command,
+    ) -> Statement {
+        Statement::new(
             (sessions.federation, sessions.generation),
-            self.key,
+            self.key.id(),
             (session, sequence),
             self.clock.wall().saturating_add(self.validity),
             command,
-        );
-        Ok(Envelope::direct(&statement, |message| self.signer.sign(message))?.to_bytes())
+        )
     }
 }

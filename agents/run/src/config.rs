@@ -11,13 +11,13 @@ pub struct AgentConfig {
     pub settings: verbund_agent_core::Settings,
     /// Interval between renewals of the lease.
     pub renew: Duration,
-    /// The interval between checks of all workloads, even if nothing changed.
+    /// The shortest interval between checks of a workload for which nothing has changed.
     pub resync: Duration,
     /// Delay before a workload with unfinished work is checked again.
     pub again: Duration,
     /// Interval between measurements of the cluster.
     pub measure: Duration,
-    /// Age at which the last reported measurement is reported again, even if nothing has changed.
+    /// Age at which the last reported measurement is reported again, unless the leader confirms it.
     pub measurement_age: Duration,
     /// How long after the agent's start exclusive copies may keep running without a lease. Used
     /// until the agent knows how long leases last.

@@ -64,6 +64,10 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
     let (driver, repeats) = (&*driver, Repeats::default());
 
     loop {
+        if all.is_empty() && running.is_empty() {
+            shared.wait_for_copy(|copy| copy.database.is_some()).await;
+        }
+
         tokio::select! {
             _ = ticks.tick() => {
                 let room = MAX_PARALLEL.saturating_sub(running.len());

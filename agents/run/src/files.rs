@@ -39,6 +39,10 @@ pub(crate) async fn watch<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbox
     let driver = &*driver;
 
     loop {
+        if all.is_empty() && running.is_empty() {
+            shared.wait_for_copy(|copy| files::log(copy).is_some()).await;
+        }
+
         tokio::select! {
             _ = ticks.tick() => {
                 for copy in due(&shared, &mut all, MAX_PARALLEL.saturating_sub(running.len())) {

@@ -18,7 +18,7 @@ const URGENT_INTERVAL: Duration = Duration::from_millis(200);
 const MAX_PENDING: usize = 16;
 
 /// Renews the lease. Each renewal waits for its answers separately, so that a slow one does not
-/// delay the next. Never returns.
+/// delay the next. An agent that hangs sends none, so that its workloads fail over. Never returns.
 pub(crate) async fn renew<U: Uplink>(shared: Arc<Shared>, uplink: U) {
     let mut ticks = tokio::time::interval(shared.config.renew);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -27,10 +27,11 @@ pub(crate) async fn renew<U: Uplink>(shared: Arc<Shared>, uplink: U) {
     loop {
         tokio::select! {
             _ = ticks.tick() => {
-                if shared.right() == Right::Starting {
+                let hangs = shared.hangs();
+                if hangs || shared.right() == Right::Starting {
                     ticks.reset_after(URGENT_INTERVAL);
                 }
-                if running.len() < MAX_PENDING && let Some(renewal) = shared.renewal() {
+                if !hangs && running.len() < MAX_PENDING && let Some(renewal) = shared.renewal() {
                     let (shared, uplink) = (shared.clone(), uplink.clone());
                     running.spawn(async move {
                         let timeout = Duration::from_millis(renewal.length);

@@ -13,6 +13,9 @@
 //! cluster) and over the [`Uplink`], which is [`verbund_agent_link::Link`] in a real agent. Time
 //! comes from a [`Clock`].
 //!
+//! Everything that renders or talks to the cluster is one task, which [`Agent::working_on`] puts on
+//! other threads. The lease, guards and reports do not wait for it.
+//!
 //! Other crates make the decisions: `verbund_lease` decides whether the lease is held and whether a
 //! receipt may be signed, and `verbund_agent_core` decides on the actions in the cluster. This
 //! crate only decides when to check.
@@ -35,11 +38,14 @@ mod enrolment;
 mod files;
 mod guards;
 mod leasing;
+mod measuring;
 mod monitor;
 mod pauses;
 mod reconciling;
+mod rendering;
 mod reporting;
 mod rules;
+mod schedule;
 mod sealing;
 mod starting;
 mod state;

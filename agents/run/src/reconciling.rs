@@ -12,17 +12,18 @@ use tokio::time::Instant;
 use verbund_agent_core::postgres::Database;
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
-    Act, Action, Cluster, Context, Deletion, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds,
-    Images, Mirror, MirrorNeeds, NamespaceState, Object, ObjectKey, ObservedCopy, Right, Rollout,
-    Why, files, keys, names, pods, reconcile,
+    Act, Action, Context, Deletion, DesiredCopy, DesiredRole, Driver, Given, NamespaceState,
+    Object, ObservedCopy, Right, Rollout, Why, files, names, pods, reconcile,
 };
 use verbund_lease::{Gone, Tick};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{DataReport, FenceLevel};
+use verbund_model::resource::{CopyPhase, DataReport, FenceLevel};
 use verbund_tls::Repeats;
 
 use crate::pauses::{MayWrite, Pauses};
+use crate::rendering::{Rendering, Renderings};
 use crate::reporting::Outbox;
+use crate::schedule::{Pace, Schedule};
 use crate::sealing::seal;
 use crate::state::{ReconcileTarget, Shared};
 
@@ -30,6 +31,8 @@ const MAX_OBSERVATIONS: usize = 4;
 /// How long the agent waits for a namespace to close before it stops the pods anyway. Until the
 /// namespace is closed, it stops new pods at this interval.
 const HEAD_START: Duration = Duration::from_secs(1);
+/// Interval between lists of the workloads in the cluster. The driver reports most changes at once.
+const LIST_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Checks workloads and carries out the decisions of the agent's core.
 pub(crate) struct Reconciler<D> {
@@ -39,6 +42,7 @@ pub(crate) struct Reconciler<D> {
     /// The time since which each workload has been quiet.
     quiet: Mutex<BTreeMap<WorkloadName, Tick>>,
     pauses: Pauses,
+    renderings: Renderings,
     turns: Turns,
     unobserved: Repeats,
 }
@@ -68,14 +72,23 @@ impl<D: Driver> Reconciler<D> {
             observing_to_stop: Semaphore::new(MAX_OBSERVATIONS),
         };
         let (quiet, pauses, unobserved) = (Mutex::default(), Pauses::default(), Repeats::default());
-        Self { shared, driver, outbox, quiet, pauses, turns, unobserved }
+        Self {
+            shared,
+            driver,
+            outbox,
+            quiet,
+            pauses,
+            renderings: Renderings::default(),
+            turns,
+            unobserved,
+        }
     }
 
     /// Checks workloads whenever something may have changed. Never returns.
     pub(crate) async fn run(self) {
         tokio::select! {
             () = self.check_changed() => {}
-            () = self.mark_everything() => {}
+            () = self.mark_unwanted() => {}
             () = self.sign_expired() => {}
         }
     }
@@ -84,30 +97,40 @@ impl<D: Driver> Reconciler<D> {
     async fn check_changed(&self) {
         let mut checks = FuturesUnordered::new();
         let mut under_way: BTreeMap<WorkloadName, Check> = BTreeMap::new();
-        let (mut again, mut again_due) = (BTreeSet::new(), Instant::now());
+        let mut schedule = Schedule::new(&self.shared.config);
+        let mut right = self.shared.right();
 
         loop {
+            self.shared.pulse();
+            let pulse = Instant::now() + self.shared.config.again;
+            let due = schedule.next_due().map_or(pulse, |due| due.min(pulse));
+
             let mut names = BTreeSet::new();
             tokio::select! {
                 () = self.shared.work.notified() => {}
                 changed = self.driver.changed() => names = changed,
-                () = tokio::time::sleep_until(again_due), if !again.is_empty() => names.append(&mut again),
-                Some((name, rests)) = checks.next() => {
+                () = tokio::time::sleep_until(due) => {}
+                Some((name, pace)) = checks.next() => {
                     self.shared.counts.looked.set(self.shared.clock.tick());
                     let outdated = under_way.remove(&name).is_some_and(|check| check.outdated);
-                    match rests {
-                        Ok(true) if !outdated => {}
-                        Ok(false) if !outdated => {
-                            if again.is_empty() {
-                                again_due = Instant::now() + self.shared.config.again;
-                            }
-                            again.insert(name);
-                        }
+                    match pace {
+                        Ok(None) if !outdated => {}
+                        Ok(Some(pace)) if !outdated => schedule.insert(name, pace),
                         _ => drop(names.insert(name)),
                     }
                 }
             }
 
+            // A fence never waits for its turn, and no event marks the end of the grace after a start.
+            if std::mem::replace(&mut right, self.shared.right()) != right {
+                let all = schedule.names().chain(under_way.keys());
+                let is_leased = |name: &&WorkloadName| {
+                    self.shared.target(name).copy.is_none_or(|copy| copy.is_exclusive())
+                };
+                names.extend(all.filter(is_leased).cloned());
+            }
+
+            names.extend(schedule.take_due());
             names.append(&mut self.shared.take_dirty());
             for name in names.into_iter().filter(|name| !self.shared.is_set_aside(name)) {
                 let stops = self.must_stop(&name);
@@ -119,6 +142,7 @@ impl<D: Driver> Reconciler<D> {
                     continue;
                 }
 
+                schedule.remove(&name);
                 let (check, handle) = abortable(self.check(name.clone(), stops));
                 under_way.insert(name.clone(), Check { handle, stops, outdated: false });
                 checks.push(async move { (name, check.await) });
@@ -126,34 +150,33 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    /// Marks all workloads for a check at an interval, even if nothing changed.
-    async fn mark_everything(&self) {
+    /// Marks the workloads in the cluster that the desired state does not name. Never returns.
+    async fn mark_unwanted(&self) {
+        let mut before = BTreeSet::new();
         loop {
-            let names = self.everything().await;
+            let present = self.driver.present().await;
+            let mut names = self.shared.wanted();
+
+            let wait = match present {
+                Ok(present) => {
+                    self.shared.mark_all(&(&present - &names) - &before);
+                    names.extend(present.iter().cloned());
+                    self.forget_all_but(&names);
+                    before = present;
+                    LIST_INTERVAL
+                }
+                Err(error) => {
+                    tracing::warn!(%error,
+                        "cannot list the workloads in the cluster; checking only those that the federation wants here");
+                    self.shared.config.resync
+                }
+            };
+
             if names.is_empty() {
                 self.shared.counts.looked.set(self.shared.clock.tick());
             }
-            self.shared.mark_all(names);
-            tokio::time::sleep(self.shared.config.resync).await;
+            tokio::time::sleep(wait).await;
         }
-    }
-
-    /// Returns all workloads that are wanted or present.
-    async fn everything(&self) -> BTreeSet<WorkloadName> {
-        let desired = self.shared.desired();
-        let mut names: BTreeSet<_> =
-            desired.iter().flat_map(|desired| desired.workloads.keys()).cloned().collect();
-        match self.driver.present().await {
-            Ok(mut present) => {
-                names.append(&mut present);
-                self.forget_all_but(&names);
-            }
-            Err(error) => {
-                tracing::warn!(%error,
-                    "cannot list the workloads in the cluster; checking only those that the federation wants here")
-            }
-        }
-        names
     }
 
     /// Forgets workloads that are neither wanted nor present.
@@ -182,33 +205,50 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    /// Checks a workload and acts. Returns true if there is nothing left to do.
-    async fn check(&self, name: WorkloadName, stops: bool) -> bool {
+    /// Checks a workload and acts. Returns `None` if it is neither wanted nor present.
+    async fn check(&self, name: WorkloadName, stops: bool) -> Option<Pace> {
         let turns = &self.turns;
         let _acting = if stops { None } else { Some(turns.acting.acquire().await) };
         let observing = if stops { &turns.observing_to_stop } else { &turns.observing };
         let observing = observing.acquire().await;
 
+        // A driver that answers at once would otherwise let all checks run before the next fence.
+        tokio::task::yield_now().await;
+        self.shared.pulse();
+
         let target = self.shared.target(&name);
-        let observed = self.driver.observe(&[(name.clone(), self.keys(&target))].into()).await;
+        let mut rendering = self.renderings.take(&target, &self.shared);
+        let keys = rendering.as_ref().map(|one| one.keys.clone()).unwrap_or_default();
+        let observed = self.driver.observe(&[(name.clone(), keys)].into()).await;
         drop(observing);
 
-        match observed {
-            Ok(observed) => {
-                let Some(observed) = observed.get(&name) else { return false };
+        let pace = match observed.map(|mut all| all.remove(&name)) {
+            Ok(Some(observed)) => {
                 let right = self.shared.right();
-                let rests = self.act_on(&name, &target, observed).await;
-                self.shared.set_rollout(&name, self.rollout(&target, observed, right));
-                rests
+                let pace = self.act_on(&name, &target, &observed, rendering.as_mut()).await;
+                let rollout = self.rollout(&target, &observed, right);
+                let rolls_out = rollout.as_ref().is_some_and(|one| one.phase != CopyPhase::Ready);
+                self.shared.set_rollout(&name, rollout);
+
+                let is_present = matches!(observed.namespace, NamespaceState::Ours(_));
+                let pace = if rolls_out { pace.min(Pace::Waiting) } else { pace };
+                (is_present || target.copy.is_some()).then_some(pace)
             }
+            Ok(None) => Some(Pace::Working),
             Err(error) => {
                 self.shared.set_rollout(&name, None);
                 if let Some(unlogged) = self.unobserved.due("", std::time::Instant::now()) {
                     tracing::warn!(workload = %name, %error, unlogged, "cannot read the state of workloads; retrying");
                 }
-                false
+                Some(if stops { Pace::Fencing } else { Pace::Working })
             }
+        };
+
+        match rendering {
+            Some(rendering) => self.renderings.put(rendering, pace == Some(Pace::Settled)),
+            None => self.renderings.forget(&name),
         }
+        pace
     }
 
     /// Returns the progress of a copy that was just checked. `right` is that before the check.
@@ -224,34 +264,14 @@ impl<D: Driver> Reconciler<D> {
         Rollout::of(copy, observed, self.outbox.phase_of(&copy.workload, copy.epoch)?)
     }
 
-    fn keys(&self, target: &ReconcileTarget) -> BTreeSet<ObjectKey> {
-        let context = target.context(&self.shared);
-        target.copy.as_ref().map(|copy| keys(copy, &context)).unwrap_or_default()
-    }
-
-    /// Returns what is known about the images of a copy. The driver finds out the rest in the
-    /// background.
-    fn images(
-        &self,
-        copy: &DesiredCopy,
-        observed: &ObservedCopy,
-        cluster: Cluster<'_>,
-    ) -> (Images, Mirror) {
-        let needs = ImageNeeds::of(copy, observed, cluster);
-        let answers = self.driver.images(&copy.workload, &needs.questions());
-        let images = needs.answered(&answers);
-        let needs = MirrorNeeds::of(copy, observed, cluster, self.driver.has_mirror());
-        let answers = self.driver.mirrored(&copy.workload, &needs.questions());
-        (images, needs.answered(&answers))
-    }
-
-    /// Acts on an observed workload. Returns true if there is nothing left to do.
+    /// Acts on an observed workload.
     async fn act_on(
         &self,
         name: &WorkloadName,
         target: &ReconcileTarget,
         observed: &ObservedCopy,
-    ) -> bool {
+        mut rendering: Option<&mut Rendering>,
+    ) -> Pace {
         if observed.namespace == NamespaceState::Absent {
             self.pauses.forget(name);
         }
@@ -268,7 +288,7 @@ impl<D: Driver> Reconciler<D> {
 
         let context = target.context(&self.shared);
         let images =
-            target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
+            rendering.as_mut().map(|one| one.images(&*self.driver, observed, context.cluster));
         let (images, mirror) = images.unwrap_or_default();
         let context = Context {
             images: Some(&images),
@@ -276,6 +296,8 @@ impl<D: Driver> Reconciler<D> {
             database: database.as_ref(),
             ..context
         };
+        let context =
+            Context { rendered: rendering.and_then(|one| one.objects(&context)), ..context };
         let actions = reconcile(name, target.copy.as_deref(), observed, given, &context);
 
         // The owner's request to delete a database holds only for the one that exists now.
@@ -284,16 +306,15 @@ impl<D: Driver> Reconciler<D> {
         }
 
         let exclusive = target.copy.as_ref().is_some_and(|copy| copy.is_exclusive());
-        let waits = target.copy.as_ref().is_some_and(|copy| copy.role == DesiredRole::Stopping);
-        let mut rests = !waits && right != Right::Starting;
+        let mut pace = self.pace_without_changes(target, observed, &actions);
         let mut refused = None;
 
         let (fencing, others) =
             actions.split_at(actions.iter().take_while(|action| action.act.is_fencing()).count());
         if !fencing.is_empty() {
-            rests = false;
+            pace = Pace::Fencing;
             if !self.fence(fencing, target).await {
-                return false;
+                return pace;
             }
         }
 
@@ -301,7 +322,7 @@ impl<D: Driver> Reconciler<D> {
             if exclusive && self.shared.right() != right {
                 tracing::info!(workload = %name,
                     "the lease changed while acting on a workload; checking the workload again");
-                return false;
+                return Pace::Fencing;
             }
             if refused.is_some() && matches!(action.act, Act::Report { .. }) {
                 continue;
@@ -309,10 +330,10 @@ impl<D: Driver> Reconciler<D> {
 
             match self.carry_out(action, target).await {
                 Ok(Done::Unchanged) => {}
-                Ok(Done::Waiting) => rests = false,
+                Ok(Done::Waiting) => pace = pace.min(Pace::Working),
                 Ok(Done::Changed) => {
                     self.shared.counts.changes.add_one();
-                    rests = false;
+                    pace = pace.min(Pace::Working);
                 }
                 // Apply the other objects even if one is rejected.
                 Err(reason) if matches!(action.act, Act::Apply { .. }) => {
@@ -321,7 +342,7 @@ impl<D: Driver> Reconciler<D> {
                 }
                 Err(reason) => {
                     self.trouble(action, target, &reason);
-                    return false;
+                    return pace.min(Pace::Working);
                 }
             }
         }
@@ -329,7 +350,27 @@ impl<D: Driver> Reconciler<D> {
         if let Some(reason) = refused {
             self.outbox.trouble(name, target.copy.as_deref(), &tellable(&reason, target));
         }
-        rests
+        pace
+    }
+
+    /// Returns the pace of a workload if its actions change nothing in the cluster.
+    fn pace_without_changes(
+        &self,
+        target: &ReconcileTarget,
+        observed: &ObservedCopy,
+        actions: &[Action],
+    ) -> Pace {
+        let Some(copy) = &target.copy else { return Pace::Waiting };
+        if copy.role == DesiredRole::Stopping {
+            let is_done = self.outbox.has_receipt(&copy.workload, copy.epoch);
+            return if is_done { Pace::Waiting } else { Pace::Working };
+        }
+
+        let is_ready =
+            |one: &Action| matches!(one.act, Act::Report { phase: CopyPhase::Ready, .. });
+        let has_data = copy.database.is_some() || copy.data.is_some();
+        let is_settled = !has_data && observed.claims.is_some() && actions.iter().all(is_ready);
+        if is_settled { Pace::Settled } else { Pace::Waiting }
     }
 
     /// Carries out the steps of fencing. Returns true if all succeeded.
@@ -530,6 +571,7 @@ impl<D: Driver> Reconciler<D> {
     /// answer. Never returns.
     async fn sign_expired(&self) {
         loop {
+            self.shared.wait_for_copy(is_stopped_by_guards).await;
             tokio::time::sleep(self.shared.config.again).await;
             self.expired_receipts();
         }
@@ -539,10 +581,7 @@ impl<D: Driver> Reconciler<D> {
     /// programs themselves.
     fn expired_receipts(&self) {
         let Some(desired) = self.shared.desired() else { return };
-        let guarded = |copy: &&Arc<verbund_agent_core::DesiredCopy>| {
-            copy.role == DesiredRole::Stopping && copy.fence() == Some(FenceLevel::Guard)
-        };
-        for copy in desired.workloads.values().filter(guarded) {
+        for copy in desired.workloads.values().filter(|copy| is_stopped_by_guards(copy)) {
             if !self.outbox.has_receipt(&copy.workload, copy.epoch)
                 && self.shared.may_sign(&copy.workload, copy.epoch, Gone::Expired).is_ok()
             {
@@ -555,6 +594,10 @@ impl<D: Driver> Reconciler<D> {
             }
         }
     }
+}
+
+fn is_stopped_by_guards(copy: &DesiredCopy) -> bool {
+    copy.role == DesiredRole::Stopping && copy.fence() == Some(FenceLevel::Guard)
 }
 
 /// Removes secrets from a message.

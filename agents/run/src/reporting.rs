@@ -6,20 +6,24 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::Instant;
-use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
+use verbund_agent_core::{DesiredCopy, DesiredRole};
 use verbund_model::resource::{
     CopyPhase, CopyReport, DataReport, DatabaseReport, Observation, StoredObject,
 };
 use verbund_model::{Command, Outcome, WorkloadName};
 use verbund_tls::Repeats;
 
-use crate::author::{Author, AuthorError};
+use crate::author::Author;
+use crate::measuring::lasting;
 use crate::state::Shared;
 use crate::uplink::Uplink;
 
 /// Maximum number of copies in one envelope. With the longest reasons it stays below its size
 /// limit.
 const MAX_COPIES: usize = 64;
+/// Maximum number of receipts and reports about data that are submitted together. A successor of this
+/// agent expects fewer than 64 envelopes on their way.
+const MAX_BATCH: usize = 60;
 /// Delay before a report, so that changes that happen together are reported together.
 const BATCH_DELAY: Duration = Duration::from_millis(50);
 /// Time after which an equal report about data is submitted again, if the state still lacks
@@ -29,7 +33,6 @@ const REPEAT_DELAY: Duration = Duration::from_secs(5);
 /// sooner, and each attempt is an entry.
 const REFUSED_DELAY: Duration = Duration::from_secs(3600);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
-const MEASURE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The reports that must be submitted, and those that were.
 pub(crate) struct Outbox {
@@ -44,6 +47,10 @@ struct Inner {
     receipts: BTreeMap<WorkloadName, u64>,
     signed: BTreeMap<WorkloadName, u64>,
     observation: Option<Observation>,
+    /// The observation in the log, if that is certain.
+    logged: Option<Observation>,
+    /// True if the log has accepted it as an update.
+    is_quiet: bool,
     /// The last report of each variant about each workload's data, and when it was submitted.
     data: Vec<(WorkloadName, AboutData, Option<Instant>)>,
 }
@@ -196,34 +203,51 @@ impl Outbox {
         *self.inner() = Inner::default();
     }
 
-    fn observe(&self, observation: Observation) {
+    /// Returns true if the leader confirms the last observation, so that it need not be repeated.
+    pub(crate) fn is_quiet(&self) -> bool {
+        self.shared.lease_until().is_some() && self.inner().is_quiet
+    }
+
+    pub(crate) fn observe(&self, observation: Observation) {
         self.inner().observation = Some(observation);
         self.shared.news.notify_one();
     }
 
-    /// Returns the next report. Receipts and data come first, because others wait for them. A receipt
-    /// never overtakes the last Secrets of its copy.
-    fn next(&self) -> Option<Report> {
-        let inner = self.inner();
-        let receipt = inner.receipts.iter().next();
-        let is_next = |(name, report, submitted): &&(WorkloadName, AboutData, Option<Instant>)| {
-            submitted.is_none()
-                && receipt.is_none_or(|(workload, _)| workload == name && report.is_secret())
-        };
+    /// Returns the next batch. The log applies it in any order, so it has one report for each workload
+    /// at most: first its Secrets, if a receipt waits for them, then the receipt, other data, and the
+    /// phase.
+    fn next(&self) -> Vec<Report> {
+        let takes_updates = self.shared.desired().is_some_and(|desired| desired.takes_updates);
+        let inner = &mut *self.inner();
 
-        if let Some((workload, report, _)) = inner.data.iter().find(is_next) {
-            return Some(Report::Data(workload.clone(), report.clone()));
+        let data = inner.data.iter().filter(|(.., submitted)| submitted.is_none());
+        let (mut batch, mut busy) = (Vec::new(), BTreeSet::new());
+        for (name, report, _) in data {
+            let is_next = report.is_secret() || !inner.receipts.contains_key(name);
+            // Receipts keep half of the room.
+            let room = MAX_BATCH - inner.receipts.len().min(MAX_BATCH / 2);
+            if is_next && busy.insert(name) && batch.len() < room {
+                batch.push(Report::Data(name.clone(), report.clone()));
+            }
         }
-        if let Some((workload, epoch)) = receipt {
-            return Some(Report::Receipt(workload.clone(), *epoch));
+        for (name, epoch) in &inner.receipts {
+            if busy.insert(name) && batch.len() < MAX_BATCH {
+                batch.push(Report::Receipt(name.clone(), *epoch));
+            }
         }
-        if !inner.phases.is_empty() {
-            let phases = inner.phases.iter().take(MAX_COPIES);
-            return Some(Report::Phases(
-                phases.map(|(name, reported)| (name.clone(), reported.clone())).collect(),
-            ));
+
+        let phases = inner.phases.iter().filter(|(name, _)| !busy.contains(name)).take(MAX_COPIES);
+        let phases: Vec<_> = phases.map(|(name, phase)| (name.clone(), phase.clone())).collect();
+        // Until the outcome is known, the log may have the earlier phase or this one.
+        phases.iter().for_each(|(name, _)| drop(inner.reported.remove(name)));
+        batch.extend((!phases.is_empty()).then_some(Report::Phases(phases)));
+
+        if let Some(observation) = inner.observation.clone() {
+            inner.logged.take_if(|logged| lasting(logged) != lasting(&observation));
+            let is_update = takes_updates && inner.logged.is_some();
+            batch.push(Report::Observation { observation, is_update });
         }
-        inner.observation.clone().map(Report::Observation)
+        batch
     }
 
     /// Notes that the federation has accepted a report, or that repeating it would have no effect.
@@ -251,10 +275,9 @@ impl Outbox {
                     .filter(|(name, other, _)| *name == workload && *other == report);
                 same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now()));
             }
-            Report::Observation(observation) => {
-                if inner.observation.as_ref() == Some(&observation) {
-                    inner.observation = None;
-                }
+            Report::Observation { observation, is_update } => {
+                inner.observation.take_if(|queued| *queued == observation);
+                (inner.logged, inner.is_quiet) = (Some(observation), is_update);
             }
         }
     }
@@ -263,7 +286,7 @@ impl Outbox {
     fn refused(&self, report: Report) {
         let names: Vec<WorkloadName> = match &report {
             Report::Phases(phases) => phases.iter().map(|(name, _)| name.clone()).collect(),
-            Report::Receipt(..) | Report::Data(..) | Report::Observation(_) => Vec::new(),
+            Report::Receipt(..) | Report::Data(..) | Report::Observation { .. } => Vec::new(),
         };
         let receipt = match &report {
             Report::Receipt(workload, _) => Some(workload.clone()),
@@ -277,6 +300,9 @@ impl Outbox {
                 .iter_mut()
                 .filter(|(name, other, _)| name == workload && other == stored);
             same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now() + REFUSED_DELAY));
+        }
+        if matches!(report, Report::Observation { .. }) {
+            (inner.logged, inner.is_quiet) = (None, false);
         }
         for name in names {
             inner.reported.remove(&name);
@@ -293,7 +319,7 @@ enum Report {
     Receipt(WorkloadName, u64),
     Phases(Vec<(WorkloadName, (u64, CopyPhase))>),
     Data(WorkloadName, AboutData),
-    Observation(Observation),
+    Observation { observation: Observation, is_update: bool },
 }
 
 impl Report {
@@ -314,7 +340,11 @@ impl Report {
             Self::Data(workload, AboutData::Stored(objects)) => {
                 Command::ReportStored { cluster, workload, objects }
             }
-            Self::Observation(observation) => Command::Observe { cluster, observation },
+            Self::Observation { observation, is_update: true } => {
+                let Observation { allocatable, foreign, ready, impairment, .. } = observation;
+                Command::UpdateObservation { cluster, allocatable, foreign, ready, impairment }
+            }
+            Self::Observation { observation, .. } => Command::Observe { cluster, observation },
         }
     }
 }
@@ -327,78 +357,37 @@ pub(crate) async fn report<U: Uplink>(
 ) {
     let repeats = Repeats::default();
     loop {
-        let Some(report) = outbox.next() else {
+        let batch = outbox.next();
+        if batch.is_empty() {
             shared.news.notified().await;
             tokio::time::sleep(BATCH_DELAY).await;
             continue;
-        };
+        }
 
-        let outcome: Result<Outcome, AuthorError> = author.submit(&report.command(&shared)).await;
-        match outcome {
-            Ok(Outcome::Accepted(_)) => outbox.reported(report),
-            Ok(Outcome::Refused(refusal)) => {
-                tracing::warn!(%refusal, telling = ?report,
-                    "the federation rejected a report of this agent; reporting again after the next look at the \
-                     cluster");
-                outbox.refused(report);
-                tokio::time::sleep(RETRY_DELAY).await;
-            }
-            Err(error) => {
-                if let Some(unlogged) = repeats.due(&error.to_string(), std::time::Instant::now()) {
-                    tracing::info!(%error, unlogged, "cannot send a report to the federation; retrying");
+        let commands = batch.iter().map(|report| report.command(&shared)).collect();
+        let outcomes = author.submit_all(commands).await.unwrap_or_else(|error| vec![Err(error)]);
+        let is_accepted = outcomes.iter().all(|one| matches!(one, Ok(Outcome::Accepted(_))));
+
+        for (report, outcome) in batch.into_iter().zip(outcomes) {
+            match outcome {
+                Ok(Outcome::Accepted(_)) => outbox.reported(report),
+                Ok(Outcome::Refused(refusal)) => {
+                    tracing::warn!(%refusal, telling = ?report,
+                        "the federation rejected a report of this agent; reporting again after the next look at the \
+                         cluster");
+                    outbox.refused(report);
                 }
-                tokio::time::sleep(RETRY_DELAY).await;
+                Err(error) => {
+                    if let Some(unlogged) =
+                        repeats.due(&error.to_string(), std::time::Instant::now())
+                    {
+                        tracing::info!(%error, unlogged, "cannot send a report to the federation; retrying");
+                    }
+                }
             }
         }
+        tokio::time::sleep(if is_accepted { BATCH_DELAY } else { RETRY_DELAY }).await;
     }
-}
-
-/// Measures the cluster at an interval. Reports a measurement if it differs from the last one, or
-/// if that one is old. Never returns.
-pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbox: Arc<Outbox>) {
-    let mut reported: Option<(Observation, Instant)> = None;
-    loop {
-        let measured = tokio::time::timeout(MEASURE_TIMEOUT, driver.measure()).await;
-        let observation = match measured {
-            Ok(Ok(measured)) => {
-                shared.set_scopes(measured.scopes);
-                Some(measured.observation)
-            }
-            Ok(Err(error)) => impaired(reported.as_ref(), &error.to_string()),
-            Err(_) => impaired(reported.as_ref(), "no answer from its API server in time"),
-        };
-
-        if let Some(observation) = observation {
-            let plain = Observation { measured: 0, ..observation };
-            let age = shared.config.measurement_age;
-            if reported.as_ref().is_none_or(|(last, when)| *last != plain || when.elapsed() >= age)
-            {
-                outbox.observe(Observation { measured: shared.clock.wall(), ..plain.clone() });
-                reported = Some((plain, Instant::now()));
-            }
-        }
-
-        let (measure, again) = (shared.config.measure, shared.config.again);
-        let wait = match &reported {
-            // Measure again soon, because nothing can be applied before the first measurement.
-            None => again,
-            // Measure more often, because no workload is placed here before the cluster is ready
-            // again.
-            Some((last, _)) if !last.ready => measure.min(4 * again),
-            Some(_) => measure,
-        };
-        tokio::time::sleep(wait).await;
-    }
-}
-
-/// Returns the last measurement with the current problem, or `None` before the first measurement.
-fn impaired(reported: Option<&(Observation, Instant)>, reason: &str) -> Option<Observation> {
-    tracing::warn!(
-        reason,
-        "cannot measure the cluster; no new workloads are placed here until it succeeds"
-    );
-    let impairment = reason.chars().take(500).collect();
-    reported.map(|(last, _)| Observation { ready: false, impairment, ..last.clone() })
 }
 
 #[cfg(test)]
@@ -409,10 +398,14 @@ mod tests {
     use super::*;
     use crate::{AgentConfig, SystemClock};
 
+    fn outbox() -> Arc<Outbox> {
+        let config = AgentConfig::new(ClusterName::new("alpha").unwrap());
+        Outbox::new(Shared::new(config, Arc::new(SystemClock)))
+    }
+
     #[test]
     fn receipt_waits_only_for_the_secrets_of_its_copy() {
-        let config = AgentConfig::new(ClusterName::new("alpha").unwrap());
-        let outbox = Outbox::new(Shared::new(config, Arc::new(SystemClock)));
+        let outbox = outbox();
         let [moving, other] = ["moving", "other"].map(|name| WorkloadName::new(name).unwrap());
 
         let (keys, recipients) = Default::default();
@@ -430,18 +423,44 @@ mod tests {
         outbox.data(&moving, changed);
         outbox.data(&moving, DataReport::SecretTooLarge { epoch: 1, name: "tls".into() });
 
-        let mut order = Vec::new();
-        while let Some(report) = outbox.next() {
-            order.push(match &report {
+        let submit = |report: Report| {
+            outbox.reported(report.clone());
+            match report {
                 Report::Data(workload, data) if data.is_secret() => format!("secret of {workload}"),
                 Report::Receipt(..) => "receipt".to_owned(),
                 _ => "more".to_owned(),
-            });
-            outbox.reported(report);
-        }
+            }
+        };
+        let batches =
+            [(); 5].map(|()| Vec::from_iter(outbox.next().into_iter().map(submit)).join(", "));
         assert_eq!(
-            order,
-            ["secret of moving", "secret of moving", "receipt", "secret of other", "more"]
+            batches,
+            ["secret of other, secret of moving", "secret of moving", "receipt", "more", ""]
         );
+    }
+
+    #[test]
+    fn phase_that_returns_during_a_report_is_reported_again() {
+        let (outbox, name) = (outbox(), WorkloadName::new("a").unwrap());
+        outbox.phase(&name, 1, CopyPhase::Ready);
+        outbox.reported(outbox.next().remove(0));
+
+        outbox.phase(&name, 1, CopyPhase::Pending);
+        let under_way = outbox.next().remove(0);
+        outbox.phase(&name, 1, CopyPhase::Ready);
+        outbox.reported(under_way);
+        assert!(
+            matches!(&outbox.next()[..], [Report::Phases(all)] if all[0].1.1 == CopyPhase::Ready)
+        );
+    }
+
+    #[test]
+    fn reports_about_databases_share_a_batch() {
+        let outbox = outbox();
+        for number in 0..100 {
+            let name = WorkloadName::new(format!("w{number}")).unwrap();
+            outbox.database(&name, DatabaseReport::Serving { epoch: 1 });
+        }
+        assert_eq!(outbox.next().len(), MAX_BATCH);
     }
 }

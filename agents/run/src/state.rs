@@ -22,6 +22,9 @@ use verbund_model::resource::{ApiKind, FenceLevel};
 use crate::clock::Clock;
 use crate::config::AgentConfig;
 
+/// The time without a pulse after which the agent counts as hanging, in milliseconds.
+const MAX_STALL: Tick = 5_000;
+
 pub(crate) struct Shared {
     pub(crate) config: AgentConfig,
     pub(crate) clock: Arc<dyn Clock>,
@@ -30,6 +33,10 @@ pub(crate) struct Shared {
     pub(crate) work: Notify,
     /// Notified when there is something to report.
     pub(crate) news: Notify,
+    /// Notified for each new desired state.
+    adopted: Notify,
+    /// The tick at which the task that stops copies last showed that it runs.
+    pulse: AtomicU64,
     pub(crate) counts: Counts,
 }
 
@@ -119,6 +126,7 @@ impl ReconcileTarget {
             settings: &config.settings,
             images: None,
             mirror: None,
+            rendered: None,
             database: None,
             order: self.order.as_ref(),
         }
@@ -137,6 +145,8 @@ impl Shared {
             inner: Mutex::new(inner),
             work: Notify::new(),
             news: Notify::new(),
+            adopted: Notify::new(),
+            pulse: AtomicU64::new(started),
             counts,
         })
     }
@@ -204,8 +214,29 @@ impl Shared {
 
         inner.desired = Some(Arc::new(update.desired));
         drop(inner);
+        self.adopted.notify_waiters();
         self.work.notify_one();
         Ok(())
+    }
+
+    /// Waits until the desired state has a copy that `fits`.
+    pub(crate) async fn wait_for_copy(&self, fits: impl Fn(&DesiredCopy) -> bool) {
+        loop {
+            let adopted = self.adopted.notified();
+            if self.desired().is_some_and(|all| all.workloads.values().any(|copy| fits(copy))) {
+                return;
+            }
+            adopted.await;
+        }
+    }
+
+    pub(crate) fn pulse(&self) {
+        self.pulse.store(self.clock.tick(), Ordering::Relaxed);
+    }
+
+    /// Returns true if the work in the cluster is blocked. Waiting for the API server does not count.
+    pub(crate) fn hangs(&self) -> bool {
+        self.clock.tick().saturating_sub(self.pulse.load(Ordering::Relaxed)) > MAX_STALL
     }
 
     /// Processes a message about a renewal.
@@ -314,6 +345,11 @@ impl Shared {
 
     pub(crate) fn desired(&self) -> Option<Arc<Desired>> {
         self.inner().desired.clone()
+    }
+
+    /// Returns the workloads of the desired state.
+    pub(crate) fn wanted(&self) -> BTreeSet<WorkloadName> {
+        self.desired().iter().flat_map(|desired| desired.workloads.keys()).cloned().collect()
     }
 
     pub(crate) fn set_scopes(&self, scopes: Scopes) {

@@ -15,6 +15,8 @@ use crate::uplink::{Updates as _, Uplink};
 
 const FIRST_DELAY: Duration = Duration::from_millis(100);
 const MAX_DELAY: Duration = Duration::from_secs(2);
+/// How long a new watch waits for the list of the cluster's workloads. The lease needs the watch.
+const LIST_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// The reason why an agent exits by itself.
 #[derive(Debug, thiserror::Error)]
@@ -40,12 +42,33 @@ pub(crate) async fn watch<D: Driver, U: Uplink>(
     own: u32,
 ) -> Result<Recovered, AgentError> {
     let (mut wait, repeats) = (FIRST_DELAY, Repeats::default());
+    let mut listed = None;
+
     loop {
-        let (have, is_listed) = have(&shared, &*driver).await;
+        while shared.hangs() {
+            tokio::time::sleep(FIRST_DELAY).await;
+        }
+
+        let mut listing = std::pin::pin!(present(&*driver));
+        if listed.is_none() {
+            listed = tokio::time::timeout(LIST_TIMEOUT, &mut listing).await.ok();
+        }
+        let is_listed = listed.is_some();
+        let have = listed.take().unwrap_or_else(|| shared.wanted());
+
         let ended = tokio::select! {
             ended = once(&shared, &uplink, own, &have, &mut wait) => ended,
             // The daemon reports only workloads as gone that the agent has named.
-            () = listable(&*driver), if !is_listed => continue,
+            present = listing, if !is_listed => {
+                // Copies may have started since the cluster answered.
+                listed = Some(&present | &shared.wanted());
+                continue;
+            }
+            // The daemon would ask for a new lease on behalf of an agent that watches.
+            () = hangs_without_lease(&shared) => {
+                tracing::error!("the work in the cluster hangs; gave up the lease, restart the agent if this lasts");
+                continue;
+            }
         };
 
         match ended {
@@ -125,31 +148,22 @@ async fn once<U: Uplink>(
     }
 }
 
-/// Returns the workloads that have objects in the cluster, and true. If the cluster does not
-/// answer, returns the wanted ones, and false.
-async fn have<D: Driver>(shared: &Shared, driver: &D) -> (BTreeSet<WorkloadName>, bool) {
-    match driver.present().await {
-        Ok(present) => (present, true),
-        Err(error) => {
-            tracing::warn!(%error,
-                "cannot list the workloads in the cluster; assuming those that the federation wants here");
-            (
-                shared
-                    .desired()
-                    .map(|desired| desired.workloads.keys().cloned().collect())
-                    .unwrap_or_default(),
-                false,
-            )
+/// Returns the workloads that have objects in the cluster, as soon as it answers.
+async fn present<D: Driver>(driver: &D) -> BTreeSet<WorkloadName> {
+    loop {
+        // The reconciler logs the error.
+        if let Ok(present) = driver.present().await {
+            return present;
         }
+        tokio::time::sleep(MAX_DELAY).await;
     }
 }
 
-/// Waits until the cluster lists its workloads.
-async fn listable<D: Driver>(driver: &D) {
-    loop {
-        tokio::time::sleep(MAX_DELAY).await;
-        if driver.present().await.is_ok() {
-            return;
-        }
+async fn hangs_without_lease(shared: &Shared) {
+    // Right after a pause of the whole process, the last pulse is old, too.
+    let mut hung = false;
+    while !(hung && shared.hangs() && shared.lease_until().is_none()) {
+        hung = shared.hangs();
+        tokio::time::sleep(shared.config.renew).await;
     }
 }

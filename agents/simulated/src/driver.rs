@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use serde_json::Value;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 use verbund_agent_core::driver::nothing;
 use verbund_agent_core::{
@@ -37,6 +37,7 @@ pub enum ApiError {
 pub struct Simulated {
     world: Arc<Mutex<World>>,
     changed: Arc<Notify>,
+    activity: watch::Sender<()>,
     webhook: Arc<Mutex<Webhook>>,
 }
 
@@ -53,7 +54,12 @@ impl Simulated {
     #[must_use]
     pub fn new(shape: Shape) -> Self {
         let world = Arc::new(Mutex::new(World::new(shape)));
-        Self { world, changed: Arc::default(), webhook: Arc::default() }
+        Self {
+            world,
+            changed: Arc::default(),
+            activity: watch::Sender::new(()),
+            webhook: Arc::default(),
+        }
     }
 
     /// Simulates everything that is due until `now`, in milliseconds of virtual time. `now` must
@@ -75,15 +81,28 @@ impl Simulated {
         self.world().now
     }
 
-    /// Advances the cluster with tokio's clock as long as the future is polled. Virtual time
-    /// continues from its current value.
+    /// Advances the cluster with tokio's clock. Virtual time continues from its current value. Never
+    /// returns.
     pub async fn follow_clock(self) {
-        let (began, from) = (Instant::now(), self.now());
+        let (clock, mut activity) = ((Instant::now(), self.now()), self.activity());
+        self.world().clock = Some(clock);
+
         loop {
             tokio::time::sleep(Duration::from_millis(20)).await;
-            let passed = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-            self.advance(from.saturating_add(passed));
+            self.advance(self.now());
+
+            activity.mark_unchanged();
+            if self.next_due().is_none() {
+                // This cannot fail, because `self` has the sender.
+                let _ = activity.changed().await;
+            }
         }
+    }
+
+    /// Returns a receiver that is notified whenever the cluster may have changed.
+    #[must_use]
+    pub fn activity(&self) -> watch::Receiver<()> {
+        self.activity.subscribe()
     }
 
     /// Switches the API on or off. Pods keep running without it.
@@ -108,6 +127,17 @@ impl Simulated {
     #[must_use]
     pub fn writes(&self) -> u64 {
         self.world().writes
+    }
+
+    /// Returns how often the agent has read the state of a workload so far.
+    #[must_use]
+    pub fn observations(&self) -> usize {
+        self.world().observations
+    }
+
+    /// Changes the properties of the cluster.
+    pub fn reshape(&self, change: impl FnOnce(&mut Shape)) {
+        change(&mut self.world().shape);
     }
 
     /// Returns the pods of a workload that actually run, even if the API does not answer.
@@ -168,7 +198,12 @@ impl Simulated {
 
     fn world(&self) -> MutexGuard<'_, World> {
         // A panic while the lock was held leaves a usable cluster.
-        self.world.lock().unwrap_or_else(PoisonError::into_inner)
+        let mut world = self.world.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((began, from)) = world.clock {
+            let passed = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+            world.now = world.now.max(from.saturating_add(passed));
+        }
+        world
     }
 
     fn webhook(&self) -> MutexGuard<'_, Webhook> {
@@ -189,6 +224,7 @@ impl Simulated {
     }
 
     fn tell(&self) {
+        self.activity.send_replace(());
         if !self.world().changed.is_empty() {
             self.changed.notify_one();
         }
@@ -235,6 +271,7 @@ impl Driver for Simulated {
         wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
     ) -> Result<Observed, ApiError> {
         let mut world = self.reached()?;
+        world.observations += wanted.len();
         let mut observed = Observed::new();
         for name in wanted.keys() {
             let copy = world

@@ -20,6 +20,8 @@ const EVENTS: usize = 100;
 pub struct Shape {
     /// Capacity of all nodes together.
     pub allocatable: Amounts,
+    /// Requests of other pods. They are only reported, and take no capacity.
+    pub foreign: Amounts,
     /// Number of nodes. A DaemonSet has one pod on each.
     pub nodes: u64,
     pub kubernetes: KubernetesVersion,
@@ -43,6 +45,7 @@ impl Default for Shape {
                 pods: 5_000,
                 extended: BTreeMap::new(),
             },
+            foreign: Amounts::default(),
             nodes: 3,
             kubernetes: KubernetesVersion { major: 1, minor: 35 },
             kinds: Scopes::new(),
@@ -102,6 +105,8 @@ pub(crate) enum Happening {
 pub(crate) struct World {
     pub(crate) shape: Shape,
     pub(crate) now: u64,
+    /// The moment from which the cluster follows tokio's clock, and its virtual time then.
+    pub(crate) clock: Option<(tokio::time::Instant, u64)>,
     pub(crate) reachable: bool,
     pub(crate) spaces: BTreeMap<WorkloadName, Space>,
     pub(crate) changed: BTreeSet<WorkloadName>,
@@ -116,6 +121,7 @@ pub(crate) struct World {
     /// Number of writes that the agent has sent, including those that were refused or had no
     /// effect.
     pub(crate) writes: u64,
+    pub(crate) observations: usize,
     pub(crate) claim_changes: Vec<ClaimChange>,
 }
 
@@ -133,6 +139,7 @@ impl World {
         Self {
             shape,
             now: 0,
+            clock: None,
             reachable: true,
             spaces: BTreeMap::new(),
             changed: BTreeSet::new(),
@@ -144,6 +151,7 @@ impl World {
             events: BTreeMap::new(),
             count: 0,
             writes: 0,
+            observations: 0,
             claim_changes: Vec::new(),
         }
     }
@@ -463,7 +471,7 @@ impl World {
             storage_classes: self.shape.storage_classes.clone(),
             ingress_classes: self.shape.ingress_classes.clone(),
             allocatable: self.shape.allocatable.clone(),
-            foreign: Amounts::default(),
+            foreign: self.shape.foreign.clone(),
             ready: true,
             impairment: String::new(),
         }

@@ -70,6 +70,26 @@ impl SiteAgents {
         }
     }
 
+    /// Waits until an entry after the index `after` may concern a cluster. Most entries do not.
+    async fn news(&self, cluster: &ClusterName, known: &BTreeSet<WorkloadName>, after: u64) {
+        let mut before = self.node.read_stale().0;
+        if before.applied().index != after {
+            // The agent's state is no longer there for a comparison.
+            return tokio::time::sleep(BATCH_DELAY).await;
+        }
+
+        loop {
+            self.node.wait_applied(before.applied().index.saturating_add(1), MAX_WAIT).await;
+            tokio::time::sleep(BATCH_DELAY).await;
+
+            let state = self.node.read_stale().0;
+            if state.has_news_for(cluster, known, &before) {
+                return;
+            }
+            before = state;
+        }
+    }
+
     /// Returns the cluster, or an error if it does not belong to this site.
     fn own<'a>(
         &self,
@@ -151,8 +171,7 @@ impl AgentService for SiteAgents {
         after: u64,
     ) -> Result<Desired, AgentServiceError> {
         let _waiting = WaitingCall::new(self, cluster);
-        self.node.wait_applied(after.saturating_add(1), MAX_WAIT).await;
-        tokio::time::sleep(BATCH_DELAY).await;
+        let _ = tokio::time::timeout(MAX_WAIT, self.news(cluster, known, after)).await;
         self.desired(&self.node.read_stale().0, cluster, known)
     }
 

@@ -19,6 +19,7 @@ impl ClusterFixture {
             settings: &self.settings,
             images: None,
             mirror: None,
+            rendered: None,
             database: None,
             order: None,
         }

@@ -81,7 +81,6 @@ pub fn driver_to(
     let options = Options {
         registries,
         images_to,
-        resync: Duration::from_secs(3_600),
         timeout: Duration::from_millis(300),
         pause: Duration::from_millis(1),
     };

@@ -42,13 +42,7 @@ impl Agent {
     }
 
     pub async fn with(site: &Site, settings: Settings) -> Result<Self> {
-        // A short interval, so that tests need not wait long for the repair of drift.
-        Self::with_driver(
-            site,
-            settings,
-            Options { resync: Duration::from_secs(1), ..Options::default() },
-        )
-        .await
+        Self::with_driver(site, settings, Options::default()).await
     }
 
     pub async fn with_driver(site: &Site, settings: Settings, options: Options) -> Result<Self> {
@@ -89,6 +83,7 @@ impl Agent {
             settings,
             images: None,
             mirror: None,
+            rendered: None,
             database: None,
             order: None,
         }

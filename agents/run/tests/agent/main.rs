@@ -4,6 +4,8 @@
 
 mod agent;
 mod desk;
+mod load;
+mod quiet;
 mod recoveries;
 mod webhooks;
 mod wire;

@@ -8,6 +8,7 @@ use verbund_agent_core::{
     Measuring, Release, SealedCopy,
 };
 use verbund_lease::Terms;
+use verbund_machine::format::QUIET_AGENTS;
 use verbund_machine::{DATABASE_CHECKS, Held, STORED_DATA, State};
 use verbund_model::resource::{
     Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, StoredObject, Workload, WorkloadSpec,
@@ -28,7 +29,7 @@ pub struct Copies {
 
 impl Copies {
     /// Returns the desired state of a cluster. A workload in `known` without a copy there is
-    /// reported as gone.
+    /// reported as gone. [`State::has_news_for`] must cover every table that this reads.
     pub fn desired(
         &mut self,
         state: &State,
@@ -82,6 +83,7 @@ impl Copies {
             cluster: cluster.name.clone(),
             lease: lease(state, cluster),
             cluster_kinds: cluster.spec.cluster_kinds.clone(),
+            takes_updates: state.format() >= QUIET_AGENTS,
             workloads,
         }
     }

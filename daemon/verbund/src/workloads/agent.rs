@@ -10,6 +10,8 @@ use std::sync::Arc;
 
 use clap::{Args, Subcommand};
 use monitoring::Stage;
+use tokio::runtime::{Handle, Runtime};
+use tokio::task::JoinSet;
 use verbund_agent::{
     Agent, AgentConfig, AnchorStore, Clock as _, Connection, Enrolment, Parts, SessionStore,
     SystemClock, answer_questions, serve_guards,
@@ -141,15 +143,17 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
     let signer = Enrolment::open_key(&folder, &passphrase).map_err(failed)?;
     drop(passphrase);
 
+    let workers = workers()?;
     if options.simulated {
         let simulated = Simulated::new(Shape::default());
         // It starts with the time of this machine.
         simulated.advance(SystemClock.wall());
-        tokio::spawn(simulated.clone().follow_clock());
-        tokio::spawn(log_changes(simulated.clone()));
+        workers.spawn(simulated.clone().follow_clock());
+        workers.spawn(log_changes(simulated.clone()));
         tracing::info!(cluster = %enrolment.cluster,
             "using a simulated cluster; no workload runs outside this process");
-        return run_agent(options, &folder, enrolment, signer, Arc::new(simulated), None).await;
+        return run_agent(options, &folder, enrolment, signer, Arc::new(simulated), None, workers)
+            .await;
     }
 
     let way = verbund_agent_kube::Connection {
@@ -183,8 +187,19 @@ pub async fn serve(app: &App, options: &ClusterAgent) -> Result<Exit, Failure> {
         images_to,
         ..verbund_agent_kube::Options::default()
     };
-    let driver = KubeDriver::start(client, driver_options);
-    run_agent(options, &folder, enrolment, signer, Arc::new(driver), election).await
+    let driver = {
+        let _watches_run_there = workers.enter();
+        KubeDriver::start(client, driver_options)
+    };
+    run_agent(options, &folder, enrolment, signer, Arc::new(driver), election, workers).await
+}
+
+/// Starts the threads for rendering and for the work in the cluster, so that these cannot delay the
+/// lease. They end with the process, which must not wait for one that hangs.
+fn workers() -> std::io::Result<&'static Handle> {
+    let mut builder = tokio::runtime::Builder::new_multi_thread();
+    let runtime = builder.worker_threads(2).thread_name("cluster").enable_all().build()?;
+    Ok(Runtime::handle(Box::leak(Box::new(runtime))))
 }
 
 /// Returns the client for registries. It reaches the registry of the site without the proxy.
@@ -215,13 +230,14 @@ fn identity() -> String {
 const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(100);
 const MAX_RETRY_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
 
-/// How often to look at a simulated cluster.
+/// How often to look at a simulated cluster while it changes.
 const LOOK_INTERVAL: std::time::Duration = std::time::Duration::from_millis(20);
 
 /// Logs which workloads start and stop serving in the simulated cluster, and which claims come and
 /// go. There is no other way to see that.
 async fn log_changes(simulated: Simulated) {
     let mut before = std::collections::BTreeMap::new();
+    let mut activity = simulated.activity();
     loop {
         let now = simulated.serving();
         for (workload, epoch) in
@@ -240,6 +256,8 @@ async fn log_changes(simulated: Simulated) {
             tracing::info!(%workload, %claim, change = ?kind, "claim changed in the simulated cluster");
         }
         tokio::time::sleep(LOOK_INTERVAL).await;
+        // This cannot fail, because the cluster has the sender.
+        let _ = activity.changed().await;
     }
 }
 
@@ -250,6 +268,7 @@ async fn run_agent<D: Driver>(
     signer: Arc<dyn Signer>,
     driver: Arc<D>,
     mut election: Option<Election>,
+    workers: &Handle,
 ) -> Result<Exit, Failure> {
     let signal = stop_signal();
     let clock = Arc::new(SystemClock);
@@ -287,7 +306,7 @@ async fn run_agent<D: Driver>(
         clock,
         sessions,
     };
-    let agent = Agent::new(config, parts);
+    let agent = Agent::new(config, parts).working_on(workers.clone());
     let (guards, answering) =
         (guards(options.guard_listen, &agent, signer).await?, agent.answering());
     tracing::info!(%cluster, "agent active");
@@ -299,14 +318,19 @@ async fn run_agent<D: Driver>(
             None => std::future::pending().await,
         }
     };
+
+    let mut questions = JoinSet::new();
+    questions.spawn_on(answer_questions(driver, connection.link.clone(), answering), workers);
     let ended = tokio::select! {
         ended = agent.run() => ended.map(|()| Exit::Ok).map_err(failed),
         by = replaced => Err(Failure::new(t!("agent-replaced", by = by))),
         () = connection.keep_fresh(rand::random()) => Ok(Exit::Ok),
-        () = answer_questions(driver, connection.link.clone(), answering) => Ok(Exit::Ok),
+        Some(Err(error)) = questions.join_next() => Err(failed(error)),
         error = guards => Err(failed(error)),
         () = signal => Ok(Exit::Ok),
     };
+    drop(questions);
+
     // The standby can take over at once.
     if let Some(election) = &mut election {
         election.give_up().await;

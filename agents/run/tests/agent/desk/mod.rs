@@ -127,6 +127,10 @@ pub struct State {
     /// The workloads that the last watch named.
     pub have: BTreeSet<WorkloadName>,
     cut_watches: bool,
+    /// The size of all submitted envelopes.
+    pub bytes: usize,
+    /// The time that the log takes for an entry.
+    pub latency: Duration,
     refused: usize,
     answers: bool,
     cut: bool,
@@ -189,7 +193,12 @@ impl Fixture {
     }
 
     fn agent(&self) -> Agent<Simulated, Daemon> {
-        let config = AgentConfig::new(ClusterName::new("alpha").unwrap());
+        self.agent_with(|_| {})
+    }
+
+    pub fn agent_with(&self, change: impl FnOnce(&mut AgentConfig)) -> Agent<Simulated, Daemon> {
+        let mut config = AgentConfig::new(ClusterName::new("alpha").unwrap());
+        change(&mut config);
         let uplink = Daemon {
             state: self.state.clone(),
             desired: self.desired.clone(),
@@ -211,7 +220,11 @@ impl Fixture {
         std::fs::remove_file(self.folder.path().join("session.json")).unwrap();
     }
 
-    fn change(&self, change: impl FnOnce(&mut Desired)) {
+    pub fn watches(&self) -> usize {
+        self.desired.receiver_count()
+    }
+
+    pub fn change(&self, change: impl FnOnce(&mut Desired)) {
         change_in(&self.desired, change);
     }
 
@@ -285,6 +298,10 @@ impl Fixture {
 
     pub fn commands(&self) -> Vec<Command> {
         self.state.lock().unwrap().commands.clone()
+    }
+
+    pub fn last_command<T>(&self, read: impl Fn(&Command) -> Option<T>) -> Option<T> {
+        self.state.lock().unwrap().commands.iter().rev().find_map(read)
     }
 
     pub fn sessions_opened(&self) -> usize {
@@ -513,6 +530,12 @@ impl Uplink for Daemon {
         if self.state.lock().unwrap().cut_submissions {
             return Err(gone());
         }
+        let latency = self.state.lock().unwrap().latency;
+        if !latency.is_zero() {
+            tokio::time::sleep(latency).await;
+        }
+
+        self.state.lock().unwrap().bytes += envelope.len();
         let outcome = self.judge(&envelope).unwrap_or_else(|refusal| {
             self.state.lock().unwrap().refused += 1;
             Outcome::Refused(refusal)

@@ -1,6 +1,7 @@
 //! The loop of an agent: it asks the daemon for the desired state, lets the core decide, and
 //! carries the actions out.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use serde_json::Value;
@@ -12,6 +13,7 @@ use verbund_agent_core::{
 };
 use verbund_identity::TrustDomain;
 use verbund_keys::{InitOptions, KdfParameters, Passphrase, SiteKeys};
+use verbund_machine::State;
 use verbund_model::Command;
 use verbund_model::resource::Usage;
 
@@ -39,6 +41,8 @@ pub struct Agent {
     pub flaw: Option<Flaw>,
     /// The memory of its site's daemon.
     copies: Copies,
+    /// The last desired state, with the state and the names from which it was computed.
+    sent: Option<(State, BTreeSet<WorkloadName>, Desired)>,
     /// The owner's order to delete everything.
     order: Option<Clearing>,
     /// The copy and the cluster's version for which nothing was left to do.
@@ -56,18 +60,29 @@ impl Clone for Agent {
 impl Agent {
     pub fn new(number: usize) -> Self {
         let (cluster, copies) = Default::default();
-        Self { number, cluster, flaw: None, copies, order: None, at_rest: None }
+        Self { number, cluster, flaw: None, copies, sent: None, order: None, at_rest: None }
     }
 
     /// Restarts the agent and its daemon.
     pub fn restart(&mut self) {
-        (self.copies, self.order, self.at_rest) = Default::default();
+        (self.copies, self.sent, self.order, self.at_rest) = Default::default();
     }
 
     fn desired(&mut self, log: &Log) -> Desired {
         let cluster = &log.state.cluster(&name(SITES[self.number])).unwrap().value;
         let known = self.cluster.namespace.iter().map(|_| name(WORKLOAD)).collect();
-        self.copies.desired(&log.state, cluster, &known, &OPENER)
+        let desired = self.copies.desired(&log.state, cluster, &known, &OPENER);
+
+        let sent = self.sent.replace((log.state.clone(), known.clone(), desired.clone()));
+        if let Some((state, mut names, sent)) = sent.filter(|(_, names, _)| *names == known) {
+            names.extend(sent.workloads.keys().cloned());
+            let is_same = desired == Desired { index: desired.index, ..sent };
+            assert!(
+                is_same || log.state.has_news_for(&cluster.name, &names, &state),
+                "the daemon would not have sent {desired:?}"
+            );
+        }
+        desired
     }
 
     /// Checks the workload once. Returns false if that has changed nothing.
@@ -88,6 +103,7 @@ impl Agent {
             settings: &Settings::default(),
             images: None,
             mirror: None,
+            rendered: None,
             database: None,
             order: order.as_ref(),
         };
