@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use serde::Deserialize;
+use serde_json::{Value, json};
 use verbund_model::resource::{
     Amounts, ApiKind, ClusterSpec, Confidentiality, Data, EvidenceKind, FailoverAuthority,
     KubernetesVersion, Mode, Network, Requirements, Schutzbedarf, Stage, Standby, Workload, Zone,
@@ -168,6 +170,27 @@ fn shape(wanted: &Requirements, manifests: &[Document]) -> Shape {
     }
 }
 
+/// The kind of the objects that define further kinds.
+const DEFINITION: &str = "CustomResourceDefinition";
+
+/// Returns at least the fields of a manifest that the planner reads. Skipping the others is much
+/// cheaper than building their tree.
+fn outline(manifest: &Document) -> Value {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Head {
+        api_version: String,
+        kind: String,
+    }
+
+    match serde_json::from_str(manifest.as_str()) {
+        Ok(Head { api_version, kind }) if kind != DEFINITION => {
+            json!({ "apiVersion": api_version, "kind": kind })
+        }
+        _ => manifest.to_value(),
+    }
+}
+
 /// The kinds in manifests.
 #[derive(Default)]
 struct Brought {
@@ -185,13 +208,13 @@ impl Brought {
         let mut scoped = BTreeSet::new();
 
         for manifest in manifests {
-            let object = manifest.to_value();
+            let object = outline(manifest);
             let text = |pointer: &str| object.pointer(pointer).and_then(|value| value.as_str());
             let (Some(version), Some(kind)) = (text("/apiVersion"), text("/kind")) else {
                 continue;
             };
             let (group, version) = version.split_once('/').unwrap_or(("", version));
-            if let (true, "CustomResourceDefinition", Some(of), Some(name)) = (
+            if let (true, DEFINITION, Some(of), Some(name)) = (
                 group == "apiextensions.k8s.io",
                 kind,
                 text("/spec/group"),
