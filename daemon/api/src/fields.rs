@@ -1,6 +1,7 @@
 //! Selects fields of resources: `?fields=metadata.name,spec.land`.
 
 use serde_json::{Map, Value};
+use verbund_machine::MANIFESTS;
 
 /// Limits of one selection: the number of paths, and the bytes of each path.
 const MAX_PATHS: usize = 64;
@@ -20,6 +21,11 @@ impl Fields {
             return Err(format!("{} paths", paths.len()));
         }
         paths.into_iter().map(parse_path).collect::<Result<_, _>>().map(Self)
+    }
+
+    #[must_use]
+    pub fn needs_manifests(&self) -> bool {
+        self.0.iter().any(|path| reaches_manifests(path))
     }
 
     /// Returns the selected part of a resource.
@@ -48,6 +54,11 @@ pub fn parse_path(path: &str) -> Result<Vec<String>, String> {
     let rooted = matches!(parts[0].as_str(), "metadata" | "spec" | "status");
     let sound = path.len() <= MAX_PATH && parts.iter().all(|p| !p.is_empty());
     if rooted && sound { Ok(parts) } else { Err(path.chars().take(80).collect()) }
+}
+
+/// Returns true if the value at a path depends on a workload's manifests.
+pub fn reaches_manifests(path: &[String]) -> bool {
+    path.iter().zip(["spec", MANIFESTS]).all(|(part, wanted)| part == wanted)
 }
 
 /// Copies the value at `path`, if there is one.

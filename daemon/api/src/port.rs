@@ -34,6 +34,7 @@ pub use directives::{
 pub use formats::{Formats, NodeFormat};
 pub use question::{CopyAnswer, NoAnswer, SignedQuestion};
 pub use state::StateReader;
+pub use verbund_machine::{Among, Detail};
 
 /// The federation, as seen from one of its nodes.
 pub trait Federation: Send + Sync + 'static {
@@ -67,6 +68,7 @@ pub trait Federation: Send + Sync + 'static {
         &self,
         from: u64,
         kinds: &[Kind],
+        detail: Detail,
     ) -> impl Future<Output = Result<BoxStream<'static, WatchResult>, WatchError>> + Send;
 
     /// Exports audit records in the format that `verbund audit verify` reads.
@@ -175,6 +177,14 @@ pub trait ReadState: Send + Sync {
     /// Returns up to `limit` resources of a kind, ordered by name, after the name `after` (which
     /// need not exist).
     fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource>;
+    /// Like [`ReadState::list`], for a part of the resources, and of their fields.
+    fn list_part(
+        &self,
+        kind: Kind,
+        part: (&Among, Detail),
+        after: Option<&str>,
+        limit: usize,
+    ) -> Vec<Resource>;
     /// Returns a registered key, or that of a sign-in.
     fn key(&self, id: &KeyId) -> Option<RegisteredKey>;
     /// Returns the key's session with the highest number; `None` if it never had one.

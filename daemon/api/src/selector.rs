@@ -2,8 +2,10 @@
 //! `?fieldSelector=spec.organisation=dataport,status.standing!=left`.
 
 use serde_json::Value;
+use verbund_machine::Among;
+use verbund_model::view::Kind;
 
-use crate::fields::parse_path;
+use crate::fields::{parse_path, reaches_manifests};
 
 /// Maximum number of conditions in one selector.
 const MAX_CONDITIONS: usize = 16;
@@ -29,6 +31,27 @@ impl Selector {
             return Err(format!("{} conditions", conditions.len()));
         }
         conditions.into_iter().map(parse).collect::<Result<_, _>>().map(Self)
+    }
+
+    #[must_use]
+    pub fn needs_manifests(&self) -> bool {
+        self.0.iter().any(|condition| reaches_manifests(&condition.path))
+    }
+
+    /// Returns a part of a kind's resources that contains all matches.
+    #[must_use]
+    pub fn among(&self, kind: Kind) -> Among {
+        let demanded = |path: [&str; 2]| {
+            let found = self.0.iter().find(|condition| condition.equal && condition.path == path);
+            found.map(|condition| condition.value.as_str())
+        };
+        let ended = if kind == Kind::Incident { "resolved" } else { "closed" };
+
+        match demanded(["spec", "workload"]).and_then(|name| name.parse().ok()) {
+            Some(workload) => Among::Workload(workload),
+            None if demanded(["status", ended]) == Some("false") => Among::Open,
+            None => Among::All,
+        }
     }
 
     /// Returns true if a resource meets every condition.

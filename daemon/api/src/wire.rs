@@ -16,6 +16,28 @@ use verbund_model::{
 
 use crate::port::SessionInfo;
 
+/// A part of the state that a watch leaves out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Omit {
+    /// The manifests of workloads.
+    Manifests,
+    /// In the first state: closed incidents, and closed changes except for the latest.
+    Closed,
+}
+
+impl Omit {
+    pub const ALL: [Self; 2] = [Self::Manifests, Self::Closed];
+
+    /// Returns the word for queries.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Manifests => "manifests",
+            Self::Closed => "closed",
+        }
+    }
+}
+
 /// The kinds that earlier releases do not know.
 const LATER_KINDS: [Kind; 6] = [
     Kind::NodeAbsence,

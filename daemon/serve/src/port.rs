@@ -9,10 +9,10 @@ use futures::stream::{self, BoxStream};
 use time::OffsetDateTime;
 use verbund_api::Status;
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
-    Formats, IssueError, IssuedCertificate, LogEndView, NoAnswer, ReadError, SignedQuestion,
-    StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchInterrupted, WatchItem,
-    WatchResult,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, Detail, DirectiveView, ExportRange,
+    Federation, Formats, IssueError, IssuedCertificate, LogEndView, NoAnswer, ReadError,
+    SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError,
+    WatchInterrupted, WatchItem, WatchResult,
 };
 use verbund_api::wire::{ReportAnswer, ReportQuery};
 use verbund_config::Config;
@@ -115,13 +115,14 @@ impl Federation for Port {
         &self,
         from: u64,
         kinds: &[Kind],
+        detail: Detail,
     ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         let watch = self.node.watch(from.saturating_sub(1));
         let watch = watch.map_err(|gone| WatchError::Gone { oldest: gone.oldest + 1 })?;
         let kinds = kinds.to_vec();
         let batches = stream::unfold(Some(watch), move |watch| {
             let kinds = kinds.clone();
-            async move { next_batch(watch?, &kinds).await }
+            async move { next_batch(watch?, &kinds, detail).await }
         });
         Ok(batches.flat_map(stream::iter).boxed())
     }
@@ -259,7 +260,11 @@ impl Port {
 type Batch = (Vec<WatchResult>, Option<verbund_node::Watch>);
 
 /// Returns the next changes of `kinds`, then the position of the watch. An error ends the stream.
-async fn next_batch(mut watch: verbund_node::Watch, kinds: &[Kind]) -> Option<Batch> {
+async fn next_batch(
+    mut watch: verbund_node::Watch,
+    kinds: &[Kind],
+    detail: Detail,
+) -> Option<Batch> {
     match watch.next().await {
         None => Some((vec![Err(WatchInterrupted::Stopping)], None)),
         Some(Err(_)) => Some((vec![Err(WatchInterrupted::Lagged)], None)),
@@ -267,8 +272,9 @@ async fn next_batch(mut watch: verbund_node::Watch, kinds: &[Kind]) -> Option<Ba
             let wanted = events
                 .iter()
                 .filter(|event| kinds.is_empty() || kinds.contains(&event.object.kind()));
-            let mut items: Vec<WatchResult> =
-                wanted.map(|event| Ok(WatchItem::Event(Box::new(event.render())))).collect();
+            let mut items: Vec<WatchResult> = wanted
+                .map(|event| Ok(WatchItem::Event(Box::new(event.render_with(detail)))))
+                .collect();
             items.push(Ok(WatchItem::Progress(watch.position())));
             Some((items, Some(watch)))
         }

@@ -3,6 +3,7 @@
 use verbund_model::view;
 
 use crate::object::Object;
+use crate::render::Detail;
 
 /// A change of one resource. It shares the typed value with the state, and is rendered only for a
 /// client that watches.
@@ -21,11 +22,17 @@ impl StateEvent {
     /// Renders the event as a watch reports it.
     #[must_use]
     pub fn render(&self) -> view::Event {
+        self.render_with(Detail::Whole)
+    }
+
+    /// Like [`StateEvent::render`], but may leave out a part of the resource.
+    #[must_use]
+    pub fn render_with(&self, detail: Detail) -> view::Event {
         view::Event {
             index: self.index,
             part: self.part,
             change: self.change,
-            resource: self.object.render(),
+            resource: self.object.render_with(detail),
         }
     }
 }

@@ -5,9 +5,9 @@ mod orders;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner, LicenceVeto,
-    Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn, StoredData,
-    UserRole, Verdict, Workload,
+    ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner,
+    LicenceVeto, Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn,
+    StoredData, UserRole, Verdict, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
@@ -41,6 +41,8 @@ pub(crate) struct Index {
     pub(crate) changes: Sets<WorkloadName, TicketName>,
     pub(crate) incidents: Sets<WorkloadName, TicketName>,
     pub(crate) open_incidents: Sets<ClusterName, TicketName>,
+    pub(crate) all_open_incidents: OrdSet<TicketName>,
+    pub(crate) open_changes: OrdSet<TicketName>,
     pub(crate) exceptions: Sets<ExceptionSubject, ExceptionName>,
     pub(crate) exception_ends: OrdSet<(Millis, ExceptionName)>,
     pub(crate) vetoes: Sets<WorkloadName, SiteName>,
@@ -137,9 +139,7 @@ impl Index {
             Object::Placement(held) => self.placement(&held.value, present),
             Object::Evidence(held) => self.evidence(&held.value, present),
             Object::Verdict(held) => self.verdict(&held.value, present),
-            Object::Change(held) => {
-                self.changes.set(&held.value.workload, held.value.name.clone(), present)
-            }
+            Object::Change(held) => self.change(&held.value, present),
             Object::Incident(held) => self.incident(&held.value, present),
             Object::Policy(held) => self.policy(&held.value, present),
             Object::Exception(held) => self.exception(&held.value, present),
@@ -259,7 +259,21 @@ impl Index {
         }
     }
 
+    fn change(&mut self, change: &ChangeTicket, present: bool) {
+        self.changes.set(&change.workload, change.name.clone(), present);
+        if present && !change.closed {
+            self.open_changes.insert(change.name.clone());
+        } else {
+            self.open_changes.remove(&change.name);
+        }
+    }
+
     fn incident(&mut self, incident: &Incident, present: bool) {
+        if present && !incident.resolved {
+            self.all_open_incidents.insert(incident.name.clone());
+        } else {
+            self.all_open_incidents.remove(&incident.name);
+        }
         self.incidents.set(&incident.workload, incident.name.clone(), present);
         self.open_incidents.set(
             &incident.cluster,

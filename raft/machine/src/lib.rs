@@ -32,6 +32,7 @@ mod founding;
 pub mod impact;
 mod index;
 pub mod limits;
+mod listing;
 pub mod log;
 mod names;
 pub mod object;
@@ -67,12 +68,13 @@ pub use format::{
     STALLED_LOSE_VOTES, STORED_DATA,
 };
 pub use impact::{Impact, Moved, Quorum};
+pub use listing::Among;
 pub use log::{LogEntry, LogId, Membership};
 pub use object::{Held, Object, schemas};
 pub use plans::{DryRun, plan_hash};
 pub use record::{AuditRecord, RecordError, RecordedEntry, chain_start};
 pub use recovery::{Founding, RecoveryError};
-pub use render::Schemas;
+pub use render::{Detail, MANIFESTS, Schemas};
 pub use session::SessionInfo;
 pub use snapshot::{Restore, RestoreError};
 pub use state::State;

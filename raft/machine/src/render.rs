@@ -17,7 +17,36 @@ pub(crate) use schema::schemas_of;
 use crate::object::{Object, Stored, name_of};
 use crate::reason;
 
+/// The field of a workload's spec that has its manifests.
+pub const MANIFESTS: &str = "manifests";
+
+/// How much of a resource is rendered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Detail {
+    Whole,
+    /// A workload lacks the field [`MANIFESTS`]. An empty list would be a valid document, and
+    /// applying that would delete the workload's objects.
+    WithoutManifests,
+}
+
 impl Object {
+    /// Like [`Object::render`], but may leave out a part.
+    #[must_use]
+    pub fn render_with(&self, detail: Detail) -> Resource {
+        let (Self::Workload(held), Detail::WithoutManifests) = (self, detail) else {
+            return self.render();
+        };
+
+        let mut bare = Versioned::clone(held);
+        bare.value.spec.manifests.clear();
+
+        let mut resource = resource(&bare);
+        if let Value::Object(spec) = &mut resource.spec {
+            spec.remove(MANIFESTS);
+        }
+        resource
+    }
+
     /// Renders the resource in its declarative form. `status` contains the fields that the
     /// federation sets.
     #[must_use]

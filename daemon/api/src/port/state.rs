@@ -6,7 +6,7 @@ use bytes::Bytes;
 use serde_json::value::{RawValue, to_raw_value};
 use verbund_identity::Directive;
 use verbund_identity::directive::SCHEMA;
-use verbund_machine::{Impact, State};
+use verbund_machine::{Among, Detail, Impact, State};
 use verbund_model::phrase::{self, ToPhrase as _};
 use verbund_model::resource::{DirectiveAction, Millis, RegisteredKey};
 use verbund_model::view::{Kind, Resource};
@@ -65,6 +65,17 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
 
     fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource> {
         self.state.list(kind, after, limit)
+    }
+
+    fn list_part(
+        &self,
+        kind: Kind,
+        (among, detail): (&Among, Detail),
+        after: Option<&str>,
+        limit: usize,
+    ) -> Vec<Resource> {
+        let objects = self.state.objects_among(kind, among, after, limit);
+        objects.iter().map(|object| object.render_with(detail)).collect()
     }
 
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {

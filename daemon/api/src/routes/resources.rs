@@ -22,7 +22,7 @@ use crate::conditional::{etag, tagged};
 use crate::description::{Description, MARKS, schema};
 use crate::fields::Fields;
 use crate::page::{Continue, DEFAULT_LIMIT, MAX_LIMIT};
-use crate::port::{Consistency, Federation, ReadState};
+use crate::port::{Among, Consistency, Detail, Federation, ReadState};
 use crate::problem::{Problem, ProblemKind};
 use crate::selector::Selector;
 use crate::service::{Service, reader_name};
@@ -261,12 +261,18 @@ fn page(
     limit: usize,
     (selector, fields): (Option<&Selector>, Option<&Fields>),
 ) -> ResourceList {
+    let among = selector.map_or(Among::All, |selector| selector.among(kind));
+    let sends_manifests = kind == Kind::Workload && fields.is_none_or(Fields::needs_manifests);
+    // Manifests are rendered only for the matches, unless the selector needs them.
+    let lists_manifests = selector.map_or(sends_manifests, Selector::needs_manifests);
+    let detail = if lists_manifests { Detail::Whole } else { Detail::WithoutManifests };
+
     let batch_size = if selector.is_some() { MAX_LIMIT } else { limit };
     let (mut items, mut checked, mut more) = (Vec::new(), 0, true);
 
     while more && items.len() < limit && checked < MAX_CHECKED {
         // Reading one more than needed shows whether there are others.
-        let mut batch = state.list(kind, after.as_deref(), batch_size + 1);
+        let mut batch = state.list_part(kind, (&among, detail), after.as_deref(), batch_size + 1);
         more = batch.len() > batch_size;
         batch.truncate(batch_size);
         checked += batch.len();
@@ -276,9 +282,11 @@ fn page(
                 more = true;
                 break;
             }
-            let whole = whole(&resource);
-            if selector.is_none_or(|selector| selector.matches(&whole)) {
-                items.push(selected(whole, fields));
+            let listed = whole(&resource);
+            if selector.is_none_or(|selector| selector.matches(&listed)) {
+                let complete = (sends_manifests && !lists_manifests)
+                    .then(|| state.get(kind, &resource.metadata.name));
+                items.push(selected(complete.flatten().as_ref().map_or(listed, whole), fields));
             }
             after = Some(resource.metadata.name);
         }

@@ -28,14 +28,16 @@ use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
 use crate::layer::Instance;
-use crate::port::{Consistency, Federation, ReadState, WatchItem, WatchResult};
+use crate::port::{Among, Consistency, Detail, Federation, ReadState, WatchItem, WatchResult};
 use crate::position::Position;
 use crate::problem::{Problem, ProblemDocument, ProblemKind};
 use crate::service::{Service, check_reader, reader_name};
-use crate::wire::{Bookmark, watched_by_default};
+use crate::wire::{Bookmark, Omit, watched_by_default};
 
 /// Number of resources of a snapshot that are read together.
 const PAGE: usize = 256;
+/// Number of closed changes in a snapshot that omits the others.
+const LATEST_CLOSED: usize = 20;
 
 /// The query for a watch.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -48,6 +50,9 @@ pub struct WatchQuery {
     /// watch begins with a snapshot of the whole state.
     #[schemars(regex(pattern = r"^(now|[0-9]+(\.[0-9]+)?)$"))]
     from: Option<String>,
+    /// Comma-separated parts to leave out. With `manifests`, workloads lack `spec.manifests`. With
+    /// `closed`, the snapshot has no closed incidents, and only the 20 latest closed changes.
+    omit: Option<String>,
     /// Required freshness of the state with which the watch begins.
     #[serde(default)]
     consistency: Consistency,
@@ -92,6 +97,9 @@ pub async fn watch<F: Federation>(
     let asked = query(parsed)?;
     let kinds = kinds(asked.kinds.as_deref())?;
     let begin = begin(asked.from.as_deref(), &headers)?;
+    let omit = omitted(asked.omit.as_deref())?;
+    let detail =
+        if omit.contains(&Omit::Manifests) { Detail::WithoutManifests } else { Detail::Whole };
 
     let reading = service.read_for(&caller, asked.consistency).await?;
     let index = reading.view.state.index();
@@ -106,11 +114,11 @@ pub async fn watch<F: Federation>(
 
     let place = service.gate.stream(&caller)?;
     let changes = service
-        .in_time(service.federation.watch(from, &kinds))
+        .in_time(service.federation.watch(from, &kinds, detail))
         .await
         .ok_or_else(Problem::timeout)??;
     let head = match begin {
-        Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), kinds)
+        Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), parts(&kinds, &omit), detail)
             .chain(bookmark_once(index, true))
             .boxed(),
         Begin::Now => bookmark_once(index, false).boxed(),
@@ -137,6 +145,16 @@ fn kinds(asked: Option<&str>) -> Result<Vec<Kind>, Problem> {
     Ok(found)
 }
 
+fn omitted(asked: Option<&str>) -> Result<Vec<Omit>, Problem> {
+    let find = |word: &str| {
+        Omit::ALL.into_iter().find(|one| one.as_str() == word).ok_or_else(|| {
+            let all = Omit::ALL.map(Omit::as_str).join(", ");
+            bad_query("omit", || t!("problem-query-kinds", kinds = all.as_str()))
+        })
+    };
+    asked.into_iter().flat_map(|asked| asked.split(',')).map(find).collect()
+}
+
 /// Returns where the watch starts. `Last-Event-ID` takes precedence over `from`, because a browser
 /// that reconnects sends its first URL again.
 fn begin(from: Option<&str>, headers: &HeaderMap) -> Result<Begin, Problem> {
@@ -160,12 +178,25 @@ fn ahead_of_log(index: u64) -> Problem {
     bad_query("from", || t!("problem-query-ahead", newest = index)).with("newest", index)
 }
 
-/// Streams all resources of some kinds from one state.
-fn snapshot(state: Arc<dyn ReadState>, kinds: Vec<Kind>) -> impl Stream<Item = Message> + Send {
-    let pages = stream::iter(kinds).flat_map(move |kind| {
+/// Returns the parts of the state that a snapshot contains.
+fn parts(kinds: &[Kind], omit: &[Omit]) -> Vec<(Kind, Among)> {
+    let among = if omit.contains(&Omit::Closed) { Among::Open } else { Among::All };
+    let latest = (among == Among::Open && kinds.contains(&Kind::Change))
+        .then_some((Kind::Change, Among::LatestClosed(LATEST_CLOSED)));
+    kinds.iter().map(|kind| (*kind, among.clone())).chain(latest).collect()
+}
+
+/// Streams parts of one state.
+fn snapshot(
+    state: Arc<dyn ReadState>,
+    parts: Vec<(Kind, Among)>,
+    detail: Detail,
+) -> impl Stream<Item = Message> + Send {
+    let pages = stream::iter(parts).flat_map(move |(kind, among)| {
         let state = Arc::clone(&state);
         stream::unfold(Some(None::<String>), move |after| {
-            let page = after.map(|after| state.list(kind, after.as_deref(), PAGE));
+            let page =
+                after.map(|after| state.list_part(kind, (&among, detail), after.as_deref(), PAGE));
             let last = page.as_ref().filter(|p| p.len() == PAGE).and_then(|p| p.last());
             let next = last.map(|resource| Some(resource.metadata.name.clone()));
             futures::future::ready(page.map(|page| (stream::iter(page), next)))

@@ -1,6 +1,8 @@
 //! Runs the API over the real state machine: one node without a log. Every answer is checked
 //! strictly against the description.
 
+mod parts;
+
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -12,18 +14,19 @@ use http::Method;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
-    Formats, IssueError, IssuedCertificate, LogEndView, NodeFormat, ReadError, SignedQuestion,
-    StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchItem, WatchResult,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, Detail, DirectiveView, ExportRange,
+    Federation, Formats, IssueError, IssuedCertificate, LogEndView, NodeFormat, ReadError,
+    SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchItem,
+    WatchResult,
 };
 use verbund_api::wire::{ENVELOPE_TYPE, SessionDocument};
 use verbund_api::{Caller, Localised, Settings, Status};
 use verbund_identity::{
     Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256,
 };
-use verbund_machine::{Entry, LogEntry, LogId, State};
+use verbund_machine::{Entry, LogEntry, LogId, State, StateEvent};
 use verbund_model::resource::{Action, LicenceVeto, Millis, ReportedFinding, UserRole};
-use verbund_model::view::{Event, Kind};
+use verbund_model::view::Kind;
 use verbund_model::{Algorithm, Command, Document, FederationId, KeyId, OrgName, Refusal, UserId};
 use verbund_samples::Site;
 
@@ -34,7 +37,7 @@ use crate::schemas::{assert_resource, assert_valid, check_answer, named};
 
 struct Node {
     state: Mutex<State>,
-    events: Mutex<Vec<Event>>,
+    events: Mutex<Vec<StateEvent>>,
 }
 
 impl Federation for Node {
@@ -47,7 +50,7 @@ impl Federation for Node {
             LogEntry::Command(&entry),
             &PureVerifier,
         );
-        self.events.lock().unwrap().extend(applied.events.iter().map(|e| e.render()));
+        self.events.lock().unwrap().extend(applied.events);
         Ok(Submitted { index, outcome: applied.outcome.unwrap() })
     }
 
@@ -67,11 +70,13 @@ impl Federation for Node {
         &self,
         from: u64,
         kinds: &[Kind],
+        detail: Detail,
     ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         let events = self.events.lock().unwrap().clone();
         let wanted =
-            events.into_iter().filter(|e| e.index >= from && kinds.contains(&e.resource.kind));
-        let items: Vec<WatchResult> = wanted.map(|e| Ok(WatchItem::Event(Box::new(e)))).collect();
+            events.into_iter().filter(|e| e.index >= from && kinds.contains(&e.object.kind()));
+        let items: Vec<WatchResult> =
+            wanted.map(|e| Ok(WatchItem::Event(Box::new(e.render_with(detail))))).collect();
         Ok(stream::iter(items).boxed())
     }
 

@@ -68,6 +68,16 @@ impl ReadState for State {
             .filter(|((_, name), _)| Some(name.as_str()) != after);
         of_kind.take(limit).map(|(_, resource)| resource.clone()).collect()
     }
+    /// It has no kind with parts.
+    fn list_part(
+        &self,
+        kind: Kind,
+        _: (&Among, Detail),
+        after: Option<&str>,
+        limit: usize,
+    ) -> Vec<Resource> {
+        self.list(kind, after, limit)
+    }
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {
         self.keys.get(id).cloned()
     }
@@ -451,6 +461,7 @@ impl Federation for Port {
         &self,
         from: u64,
         kinds: &[Kind],
+        _: Detail,
     ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         if let Some(error) = self.0.faults.lock().unwrap().watch {
             return Err(error);

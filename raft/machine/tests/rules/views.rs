@@ -1,6 +1,7 @@
 //! Resources and events as people see them.
 
 use serde_json::json;
+use verbund_machine::Among;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
     Consent, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority,
@@ -11,7 +12,7 @@ use verbund_model::{Command, Outcome};
 
 use crate::federation::Federation;
 use crate::market::Market;
-use crate::scenario::{Scenario, apply, ended, spec, unreachable};
+use crate::scenario::{Scenario, apply, ended, restored, spec, unreachable};
 use crate::support::build::{document, entry, name, signed};
 
 /// Returns a scenario with at least one resource of every kind.
@@ -259,4 +260,32 @@ fn spec_contains_the_submitted_fields() {
     assert_eq!(placement.status["copies"][0]["cluster"], "c-nord");
     let veto = state.get(Kind::LicenceVeto, "nord.w").unwrap();
     assert_eq!(veto.metadata.name, "nord.w");
+}
+
+#[test]
+fn indexes_list_exactly_the_matching_resources() {
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    for workload in ["v", "w"] {
+        let wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
+        scenario.federation.act(&ada, apply(workload, wanted));
+        let (name, workload, reason) = (name(workload), name(workload), "slow".to_owned());
+        scenario
+            .federation
+            .act(&ada, Command::OpenIncident { name, workload, reason, customer: None });
+    }
+    scenario.federation.act(&ada, Command::CloseIncident { name: name("v") });
+
+    for state in [&scenario.federation.state, &restored(&scenario.federation.state)] {
+        let names = |kind, among, after| -> Vec<String> {
+            state.objects_among(kind, &among, after, 9).iter().map(|one| one.name()).collect()
+        };
+
+        assert_eq!(names(Kind::Incident, Among::Open, None), ["w"]);
+        assert!(names(Kind::Incident, Among::Open, Some("w")).is_empty());
+        assert_eq!(names(Kind::Incident, Among::Workload(name("v")), None), ["v"]);
+        assert!(names(Kind::Change, Among::Open, None).is_empty());
+        assert_eq!(names(Kind::Change, Among::Workload(name("v")), None).len(), 1);
+        assert_eq!(names(Kind::Workload, Among::Open, None), ["v", "w"]);
+    }
 }

@@ -1,0 +1,86 @@
+//! Lists a part of a kind's resources, without reading the others.
+
+use std::ops::Bound;
+use std::sync::Arc;
+
+use imbl::OrdSet;
+use verbund_model::id::ResourceKey;
+use verbund_model::resource::{ChangeTicket, Incident, SealedSecret, StoredData};
+use verbund_model::view::Kind;
+use verbund_model::{TicketName, WorkloadName};
+
+use crate::object::{Object, Stored};
+use crate::state::State;
+
+/// A part of a kind's resources. For a kind that a variant does not name, it means all of them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Among {
+    All,
+    /// The open changes or incidents.
+    Open,
+    /// The changes, incidents, secrets or stored data of a workload.
+    Workload(WorkloadName),
+    /// This number of closed changes, those that were created last. Finding them visits all changes.
+    LatestClosed(usize),
+}
+
+impl State {
+    /// As [`State::objects`], for a part of the resources.
+    #[must_use]
+    pub fn objects_among(
+        &self,
+        kind: Kind,
+        among: &Among,
+        after: Option<&str>,
+        limit: usize,
+    ) -> Vec<Object> {
+        let (index, page) = (&self.index, (after, limit));
+
+        match (kind, among) {
+            (Kind::Change, Among::Open) => self.page::<ChangeTicket>(&index.open_changes, page),
+            (Kind::Incident, Among::Open) => self.page::<Incident>(&index.all_open_incidents, page),
+            (Kind::Change, Among::LatestClosed(count)) => {
+                self.page::<ChangeTicket>(&self.latest_closed(*count), page)
+            }
+            (Kind::Change, Among::Workload(name)) => {
+                self.page::<ChangeTicket>(&index.changes.of(name), page)
+            }
+            (Kind::Incident, Among::Workload(name)) => {
+                self.page::<Incident>(&index.incidents.of(name), page)
+            }
+            (Kind::Secret, Among::Workload(name)) => {
+                let keys = index.secrets.of(name).into_iter().map(|one| (name.clone(), one));
+                self.page::<SealedSecret>(&keys.collect(), page)
+            }
+            (Kind::StoredData, Among::Workload(name)) => {
+                let keys = index.stored_of.of(name).into_iter().map(|one| (name.clone(), one));
+                self.page::<StoredData>(&keys.collect(), page)
+            }
+            _ => self.objects(kind, after, limit),
+        }
+    }
+
+    fn page<T: Stored>(
+        &self,
+        keys: &OrdSet<T::Key>,
+        (after, limit): (Option<&str>, usize),
+    ) -> Vec<Object> {
+        let from = match after.map(T::Key::parse) {
+            None => Bound::Unbounded,
+            Some(Some(key)) => Bound::Excluded(key),
+            Some(None) => return Vec::new(),
+        };
+
+        let keys = keys.range::<_, T::Key>((from, Bound::Unbounded));
+        let rows = keys.filter_map(|key| T::table(&self.tables).get(key));
+        rows.take(limit).map(|held| T::object(Arc::clone(held))).collect()
+    }
+
+    fn latest_closed(&self, count: usize) -> OrdSet<TicketName> {
+        let closed =
+            self.tables.changes.iter().map(|(_, held)| held).filter(|held| held.value.closed);
+        let mut closed: Vec<_> = closed.map(|held| (held.created, &held.value.name)).collect();
+        closed.sort_unstable();
+        closed.into_iter().rev().take(count).map(|(_, name)| name.clone()).collect()
+    }
+}
