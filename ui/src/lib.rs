@@ -152,11 +152,11 @@ impl WebUi {
         Arc::new_cyclic(|itself| Self {
             context,
             key,
+            live: Live::new(key, client.clone(), known),
             client,
             visitor,
             opened: Mutex::default(),
             record: Record::default(),
-            live: Live::new(key, known),
             lang: Mutex::new(verbund_texts::lang()),
             chosen: Mutex::default(),
             results: Results::default(),

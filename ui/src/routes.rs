@@ -38,11 +38,11 @@ pub fn pages() -> Pages {
         .at("/workloads", async |ui, [], query| list::page(&ui, &query).await)
         .at("/workloads/{name}", async |ui, [name], _| workload::one(&ui, &name).await)
         .at("/workloads/{name}/move", async |ui, [name], query| moves::page(&ui, &name, &query).await)
-        .at("/workloads/{name}/drill", async |ui, [name], _| drills::page(&ui, &name))
+        .at("/workloads/{name}/drill", async |ui, [name], _| drills::page(&ui, &name).await)
         .at("/workloads/{name}/files", async |ui, [name], _| files::page(&ui, &name).await)
         .at("/workloads/{name}/output", async |ui, [name], query| logs::page(&ui, &name, &query).await)
         .at("/workloads/{name}/secrets", async |ui, [name], _| secrets::page(&ui, &name).await)
-        .at("/changes/{name}", async |ui, [name], _| changes::page(&ui, &name))
+        .at("/changes/{name}", async |ui, [name], _| changes::page(&ui, &name).await)
 
         // Sites
         .at("/sites", async |ui, [], _| site::list(&ui))
@@ -69,10 +69,10 @@ pub fn pages() -> Pages {
         .at("/evidence/{name}", async |ui, [name], _| evidence::one(&ui, &name))
 
         // Documents
-        .at("/apply", async |ui, [], query| editor::write(&ui, &query))
+        .at("/apply", async |ui, [], query| editor::write(&ui, &query).await)
         .at("/resources", async |ui, [], _| resources::kinds(&ui))
-        .at("/resources/{kind}", async |ui, [kind], query| resources::list(&ui, &kind, &query))
-        .at("/resources/{kind}/{name}", async |ui, [kind, name], _| resources::one(&ui, &kind, &name))
+        .at("/resources/{kind}", async |ui, [kind], query| resources::list(&ui, &kind, &query).await)
+        .at("/resources/{kind}/{name}", async |ui, [kind, name], _| resources::one(&ui, &kind, &name).await)
 
         // Services
         .at("/catalogue", async |ui, [], query| catalogue::list(&ui, &query))
@@ -154,7 +154,7 @@ pub fn forms() -> Forms {
 
         // Services
         .at("/offer", async |ui, [], form| offer_form::look(&ui, &form).await)
-        .at("/offer/delivery", async |ui, [], form| offer_form::delivery_file(&ui, &form))
+        .at("/offer/delivery", async |ui, [], form| offer_form::delivery_file(&ui, &form).await)
         .at("/order-key", async |ui, [], form| orders::set_up_key(&ui, &form).await)
         .at("/orders", async |ui, [], form| order_review::submit(&ui, &form).await)
         .at("/orders/review", async |ui, [], form| order_review::review(&ui, &form).await)

@@ -1,6 +1,8 @@
 //! A delayed link. Data arrives later, but in order and without loss.
 
 use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -20,6 +22,7 @@ const PIECES: usize = 256;
 pub struct Delayed {
     port: u16,
     task: AbortHandle,
+    bytes: Arc<AtomicUsize>,
 }
 
 impl Delayed {
@@ -31,12 +34,19 @@ impl Delayed {
         let port = listener.local_addr()?.port();
         let listener = TcpListener::from_std(listener)?;
         let target = SocketAddr::from((Ipv4Addr::LOCALHOST, target));
+        let bytes = Arc::<AtomicUsize>::default();
+        let counter = Arc::clone(&bytes);
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(forward(stream, target, delay));
+                tokio::spawn(forward(stream, target, delay, Arc::clone(&counter)));
             }
         });
-        Ok(Self { port, task: task.abort_handle() })
+        Ok(Self { port, task: task.abort_handle(), bytes })
+    }
+
+    /// Returns the number of bytes in both directions since the last call.
+    pub fn take_bytes(&self) -> usize {
+        self.bytes.swap(0, Ordering::Relaxed)
     }
 
     /// Returns the port at which the link starts.
@@ -54,23 +64,32 @@ impl Drop for Delayed {
 
 /// Copies bytes in both directions. Waits for one round trip before it connects to `target`,
 /// because a TCP handshake over the delayed link would take that long.
-async fn forward(stream: TcpStream, target: SocketAddr, delay: Duration) {
+async fn forward(stream: TcpStream, target: SocketAddr, delay: Duration, bytes: Arc<AtomicUsize>) {
     sleep(delay * 2).await;
     let Ok(other) = TcpStream::connect(target).await else { return };
     // Disables Nagle's algorithm, which would add to the delay.
     let (_, _) = (stream.set_nodelay(true), other.set_nodelay(true));
     let ((from_here, to_here), (from_there, to_there)) = (stream.into_split(), other.into_split());
-    tokio::join!(carry(from_here, to_there, delay), carry(from_there, to_here, delay));
+    tokio::join!(
+        carry(from_here, to_there, delay, &bytes),
+        carry(from_there, to_here, delay, &bytes)
+    );
 }
 
 /// Copies until either side ends. Dropping the writing half also ends the other connection.
-async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration) {
+async fn carry(
+    mut from: OwnedReadHalf,
+    mut to: OwnedWriteHalf,
+    delay: Duration,
+    bytes: &AtomicUsize,
+) {
     let (sender, mut pieces) = mpsc::channel::<(Instant, Vec<u8>)>(PIECES);
     let reading = async move {
         loop {
             let mut piece = vec![0; PIECE];
             let Ok(count) = from.read(&mut piece).await else { return };
             piece.truncate(count);
+            bytes.fetch_add(count, Ordering::Relaxed);
             if count == 0 || sender.send((Instant::now(), piece)).await.is_err() {
                 return;
             }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ::http::header::CONTENT_LENGTH;
 use ::http::{HeaderMap, Method};
+use futures::{StreamExt as _, TryStreamExt as _};
 use serde::de::DeserializeOwned;
 use verbund_api::port::Consistency;
 use verbund_api::wire::ResourceList;
@@ -28,6 +29,8 @@ const SAFE_LIMIT: usize = 100;
 const PAGE_BYTES: u64 = 8 << 20;
 /// Timeout for other sites that are asked in addition to the one that answers.
 const OTHER_SITES_TIMEOUT: Duration = Duration::from_secs(1);
+/// Number of single resources that are requested at the same time.
+const AT_ONCE: usize = 32;
 const STATUS: &str = "/v1/status";
 const WITH_DELAYS: &str = "/v1/status?delays=true";
 
@@ -59,6 +62,16 @@ impl Client {
             .map(|read| self.warn_if_stale(read)))
     }
 
+    /// Like [`Client::get`] for each of these resources, but does not wait for one after the other.
+    pub async fn get_each(
+        &self,
+        wanted: &[(Kind, &str)],
+    ) -> Result<Vec<Option<Resource>>, Failure> {
+        let each: Vec<_> = wanted.iter().map(|(kind, name)| self.get(*kind, name)).collect();
+        let all: Vec<_> = futures::stream::iter(each).buffered(AT_ONCE).try_collect().await?;
+        Ok(all.into_iter().map(|read| Some(read?.value)).collect())
+    }
+
     /// Like [`Client::get`], but the resource may be old. Use it for details that are only shown
     /// beside other data.
     pub async fn get_stale(&self, kind: Kind, name: &str) -> Result<Option<Resource>, Failure> {
@@ -84,7 +97,19 @@ impl Client {
     /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the
     /// kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
-        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), "").await?))
+        self.list_some(kind, "", &[]).await
+    }
+
+    /// Like [`Client::list`], but only the resources that match a selector, and only these fields of
+    /// each spec. If either is empty, it leaves nothing out.
+    pub async fn list_some(
+        &self,
+        kind: Kind,
+        selector: &str,
+        fields: &[&str],
+    ) -> Result<Read<Vec<Resource>>, Failure> {
+        let query = selecting(selector) + &with_fields(fields);
+        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), &query).await?))
     }
 
     /// Like [`Client::list_stale`], but only the resources that match a selector, such as
@@ -138,9 +163,7 @@ impl Client {
     /// Like [`Client::list_stale`], but each spec has only these fields. Use it for kinds with
     /// large resources.
     pub async fn list_parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Resource>, Failure> {
-        let fields: String = fields.iter().map(|field| format!(",spec.{field}")).collect();
-        let query = format!("&fields={}", escape(&format!("metadata,status{fields}")));
-        Ok(self.all(kind, "stale", &query).await?.value)
+        Ok(self.all(kind, "stale", &with_fields(fields)).await?.value)
     }
 
     /// Like [`Client::list_stale`], but only the resources named `owner.NUMBER`.
@@ -451,6 +474,14 @@ pub(super) fn is_refused_handshake(error: &ApiError) -> bool {
 
 fn selecting(selector: &str) -> String {
     if selector.is_empty() { String::new() } else { format!("&fieldSelector={}", escape(selector)) }
+}
+
+fn with_fields(of_spec: &[&str]) -> String {
+    if of_spec.is_empty() {
+        return String::new();
+    }
+    let fields: String = of_spec.iter().map(|field| format!(",spec.{field}")).collect();
+    format!("&fields={}", escape(&format!("metadata,status{fields}")))
 }
 
 fn number(headers: &HeaderMap, name: &::http::HeaderName) -> Option<u64> {

@@ -222,6 +222,20 @@ async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
 }
 
 #[tokio::test]
+async fn watch_works_at_a_daemon_that_cannot_omit() {
+    let site = Site::start().await;
+    let (omit, mut is_live) = (verbund_api::wire::Omit::ALL, false);
+    let each = |item| {
+        is_live = matches!(item, Watched::Live);
+        Ok(false)
+    };
+
+    site.client(LONG).watch_at(Consistency::Stale, &[], &omit, None, each).await.unwrap();
+
+    assert!(is_live);
+}
+
+#[tokio::test]
 async fn large_resources_are_read_in_smaller_pages() {
     let site = Site::start().await;
     // After a page of small resources, the client requests many. The next ones are too large for

@@ -6,7 +6,7 @@ use ::http::{HeaderName, Method};
 use http_body_util::BodyExt as _;
 use hyper::body::Bytes;
 use verbund_api::port::Consistency;
-use verbund_api::wire::Bookmark;
+use verbund_api::wire::{Bookmark, Omit};
 use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_texts::t;
@@ -37,28 +37,36 @@ impl Client {
         from: Option<String>,
         each: impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<(), Failure> {
-        self.watch_at(self.consistency, kinds, from, each).await
+        self.watch_at(self.consistency, kinds, &[], from, each).await
     }
 
     /// Like [`Client::watch`], but `consistency` determines how current the first state must be.
+    /// Only daemons of earlier releases send the parts in `omit`.
     pub async fn watch_at(
         &self,
         consistency: Consistency,
         kinds: &[Kind],
+        omit: &[Omit],
         from: Option<String>,
         mut each: impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<(), Failure> {
-        let mut from = from;
+        let (mut from, mut omit) = (from, omit);
         let mut delays = Backoff::new(Duration::from_millis(200), Duration::from_secs(10));
 
         loop {
             let before = from.clone();
-            let error = match self.watch_once(consistency, kinds, &mut from, &mut each).await? {
-                None => return Ok(()),
-                Some(error) => error,
-            };
+            let error =
+                match self.watch_once(consistency, kinds, omit, &mut from, &mut each).await? {
+                    None => return Ok(()),
+                    Some(error) => error,
+                };
             if before != from {
                 delays.reset();
+            }
+
+            if error.kind() == Some(ProblemKind::BadQuery) && !omit.is_empty() {
+                omit = &[];
+                continue;
             }
 
             let goes_on = error.is_passing() || error.kind() == Some(ProblemKind::Lagged);
@@ -77,6 +85,7 @@ impl Client {
         &self,
         consistency: Consistency,
         kinds: &[Kind],
+        omit: &[Omit],
         from: &mut Option<String>,
         each: &mut impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<Option<ApiError>, Failure> {
@@ -88,6 +97,10 @@ impl Client {
                 "kinds={}",
                 kinds.iter().map(|k| k.plural()).collect::<Vec<_>>().join(",")
             ));
+        }
+        if !omit.is_empty() {
+            let words: Vec<&str> = omit.iter().map(|one| one.as_str()).collect();
+            query.push(format!("omit={}", words.join(",")));
         }
         if let Some(from) = from.as_ref() {
             query.push(format!("from={}", escape(from)));

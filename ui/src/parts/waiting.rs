@@ -8,7 +8,7 @@ use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal, UserRo
 use verbund_model::view::Kind;
 use verbund_operations::members::upgrade;
 use verbund_operations::status::{Waiting, Waits, is_excluded};
-use verbund_texts::{listed, local_of, t};
+use verbund_texts::{listed, local_of, t, verdict_of};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Section, Table, Tone};
@@ -175,7 +175,12 @@ impl ToDo {
         for change in ui.live.typed::<ChangeTicket>(Kind::Change) {
             if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own
             {
-                by_cause.entry(change.description.clone()).or_default().push(change);
+                // One review covers a verdict, also if the description adds a workload's freeze.
+                let cause = match change.description.split_once(',') {
+                    Some((first, _)) if verdict_of(first).is_some() => first,
+                    _ => &change.description,
+                };
+                by_cause.entry(cause.to_owned()).or_default().push(change);
             }
         }
 

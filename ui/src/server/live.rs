@@ -1,26 +1,32 @@
 //! The latest known state of the federation. A watch keeps it up to date, so that pages need not
 //! wait for a site.
 
+mod omitted;
+mod polled;
+
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, watch};
 use verbund_api::Status;
 use verbund_api::port::{Consistency, Formats};
+use verbund_api::wire::Omit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, from_resource, now};
 use verbund_machine::planner::SiteLoss;
-use verbund_model::resource::Millis;
+use verbund_model::resource::{Millis, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, KeyId, OrgName, SiteName};
 use verbund_operations::cache::lists::{Lists, organisation_of};
 use verbund_operations::cache::mirror::Mirror;
 
+use self::omitted::Fetched;
+use self::polled::Polled;
 use crate::server::arrivals::Arrivals;
 use crate::server::drills::Drills;
 
@@ -28,7 +34,7 @@ use crate::server::drills::Drills;
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 /// A status that is older is marked as outdated, and nobody should base decisions on it.
 const STALE_MS: Millis = 6_000;
-/// How often the statuses of the other sites and the consequences of losing each site are updated.
+/// How often pages are updated without a change, and a watch for an unknown kind is tried again.
 const DETAILS_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How long pages are updated frequently after the user has changed something.
@@ -39,6 +45,7 @@ const HURRY_MS: Millis = 30_000;
 pub struct Live {
     /// The user's key.
     me: KeyId,
+    client: Client,
     known: Arc<Known>,
 }
 
@@ -48,16 +55,19 @@ pub struct Known {
     pub drills: Drills,
     pub arrivals: Arrivals,
     resources: Arc<Mirror>,
+    /// True if the mirror has all closed changes and incidents.
+    has_closed: bool,
+    fetched: Mutex<Fetched>,
     /// A watch of all kinds leaves these out, so they have their own.
     data_copies: Mirror,
     stored_data: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
-    /// The latest statuses of the other sites, and when they were requested.
-    others: Mutex<(Millis, Vec<Status>)>,
+    /// The latest statuses of the other sites.
+    others: Mutex<Polled<Vec<Status>>>,
     /// When each site was last heard before its latest silence. The log has only the verdict.
     last_contacts: Mutex<BTreeMap<SiteName, Millis>>,
-    losses: Mutex<Vec<SiteLoss>>,
-    formats: Mutex<Option<Formats>>,
+    losses: Mutex<Polled<Vec<SiteLoss>>>,
+    formats: Mutex<Polled<Option<Formats>>>,
     update_error: Mutex<Option<String>>,
     version: watch::Sender<u64>,
     /// Until when pages are updated frequently, because the user waits for something that is not in
@@ -74,15 +84,15 @@ pub struct LastStatus {
 }
 
 impl Live {
-    pub const fn new(me: KeyId, known: Arc<Known>) -> Self {
-        Self { me, known }
+    pub const fn new(me: KeyId, client: Client, known: Arc<Known>) -> Self {
+        Self { me, client, known }
     }
 }
 
 impl Known {
     /// Uses a mirror that the caller keeps up to date. It must report each change to [`Self::note`].
     pub fn beside(resources: Arc<Mirror>) -> Self {
-        Self { resources, ..Self::default() }
+        Self { resources, has_closed: true, ..Self::default() }
     }
 
     /// Notes that a resource of the mirror has changed. With `None`, any may have.
@@ -91,8 +101,10 @@ impl Known {
             Some((Kind::Placement, name)) => {
                 self.one(Kind::Placement, name).iter().for_each(|one| self.see_placement(one, true))
             }
+            Some((Kind::Proposal, _)) => self.formats.lock().outdate(),
             Some(_) => {}
             None => {
+                *self.fetched.lock() = Fetched::default();
                 self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false))
             }
         }
@@ -130,7 +142,7 @@ impl Known {
 
     /// Returns the latest statuses of the other sites.
     pub fn others(&self) -> Vec<Status> {
-        self.others.lock().1.clone()
+        self.others.lock().show().clone()
     }
 
     /// Returns what a site last reported about itself, and when.
@@ -138,8 +150,9 @@ impl Known {
         if let Some(last) = self.last_status().filter(|last| last.status.site == *site) {
             return Some((last.at, last.status.clone()));
         }
-        let others = self.others.lock();
-        others.1.iter().find(|status| status.site == *site).map(|status| (others.0, status.clone()))
+        let mut others = self.others.lock();
+        let status = others.show().iter().find(|status| status.site == *site)?.clone();
+        Some((others.at, status))
     }
 
     /// Returns when a site was last heard before its latest silence.
@@ -158,12 +171,12 @@ impl Known {
 
     /// Returns what the loss of each site would mean.
     pub fn losses(&self) -> Vec<SiteLoss> {
-        self.losses.lock().clone()
+        self.losses.lock().show().clone()
     }
 
     /// Returns which log formats the nodes support.
     pub fn formats(&self) -> Option<Formats> {
-        self.formats.lock().clone()
+        self.formats.lock().show().clone()
     }
 
     /// Returns why the state cannot be updated at the moment.
@@ -245,7 +258,7 @@ impl Known {
             tokio::select! {
                 // Old data is good enough here: pages show its age, and data for decisions is
                 // requested again.
-                ended = client.watch_at(Consistency::Stale, &[], None, each) => {
+                ended = client.watch_at(Consistency::Stale, &[], &Omit::ALL, None, each) => {
                     if let Err(failure) = ended {
                         self.update_error.lock().replace(failure.problem().to_owned());
                     }
@@ -279,7 +292,7 @@ impl Known {
             };
 
             // Daemons of earlier releases do not know the kind.
-            let _unknown = client.watch_at(Consistency::Stale, &[kind], None, each).await;
+            let _unknown = client.watch_at(Consistency::Stale, &[kind], &[], None, each).await;
             tokio::time::sleep(DETAILS_INTERVAL).await;
         }
     }
@@ -312,6 +325,9 @@ impl Known {
                         || before.map(|one| summary(&one.status))
                             != after.map(|one| summary(&one.status))
                     {
+                        self.others.lock().outdate();
+                        self.formats.lock().outdate();
+                        self.losses.lock().outdate();
                         self.changed();
                     }
                 }
@@ -327,25 +343,40 @@ impl Known {
     }
 
     async fn poll_details(&self, client: &Client) {
+        let mut updated = Instant::now();
         loop {
-            if let Some(last) = self.last_status() {
-                let others = client.other_statuses(&last.status.site).await;
-                *self.others.lock() = (now(), others);
-                let formats = client.formats().await.ok();
-                *self.formats.lock() = formats;
-                if last.status.quorum.held
-                    && let Ok(losses) = client.capacity().await
-                {
-                    *self.losses.lock() = losses.value;
-                }
+            tokio::time::sleep(STATUS_INTERVAL).await;
+            let Some(last) = self.last_status() else { continue };
 
-                // Pages also show ages, which have changed in any case.
+            // Pages also show ages, which have changed in any case.
+            if self.ask_details(client, &last.status).await || updated.elapsed() >= DETAILS_INTERVAL
+            {
+                updated = Instant::now();
                 self.changed();
-                tokio::time::sleep(DETAILS_INTERVAL).await;
-            } else {
-                tokio::time::sleep(STATUS_INTERVAL).await;
             }
         }
+    }
+
+    /// Requests the answers that are due. Returns false if none is.
+    async fn ask_details(&self, client: &Client, status: &Status) -> bool {
+        let sites = status.sites.len();
+        let others = self.others.lock().is_due(now(), sites);
+        let formats = self.formats.lock().is_due(now(), sites);
+        let losses = status.quorum.held && self.losses.lock().is_due(now(), sites);
+
+        if others {
+            let answer = client.other_statuses(&status.site).await;
+            self.others.lock().set(now(), Some(answer));
+        }
+        if formats {
+            let answer = client.formats().await.ok();
+            self.formats.lock().set(now(), Some(answer));
+        }
+        if losses {
+            let answer = client.capacity().await.ok();
+            self.losses.lock().set(now(), answer.map(|read| read.value));
+        }
+        others || formats || losses
     }
 
     /// Updates all open pages.
@@ -412,8 +443,9 @@ impl Lists for Live {
         Ok(self.mirror_of(kind).every(kind))
     }
 
-    async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {
-        self.mirror_of(kind).parts(kind, fields).await
+    async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
+        // Lists must work while no site answers. They then lack the checks of manifests.
+        Ok(self.with_manifests(name).await.unwrap_or_default())
     }
 
     async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(

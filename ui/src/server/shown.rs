@@ -110,6 +110,11 @@ impl WebUi {
             fields.map(|(name, value)| (name.clone(), verbund_view::orders::value(value))),
         );
         shown.is_german = false;
+        if kind == Kind::Workload {
+            // The mirror has no manifests, so only the version shows that they have changed.
+            let version = resource.metadata.resource_version.to_string();
+            shown.values.insert("resourceVersion".to_owned(), version);
+        }
         Some(shown)
     }
 }

@@ -5,6 +5,7 @@
 mod agent_certificates;
 mod audit_export;
 mod backup_recovery;
+mod client_traffic;
 mod communities;
 mod coordinator_pages;
 mod daemon_restart;

@@ -159,6 +159,38 @@ async fn parallel_workloads_move_when_any_site_is_lost() {
     expect_given_up(&federation, &operator, leader, &workloads).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
+async fn one_review_closes_the_changes_of_a_verdict() {
+    let (mut federation, operator) = federation().await;
+    let workloads = names("register", 3);
+    let wanted: Vec<_> = workloads.iter().map(|name| (name.clone(), PARALLEL)).collect();
+    settle_at(&federation, &operator, 2, &wanted).await;
+    expect_failover(&mut federation, &operator, 2, &workloads, "a site").await;
+
+    let say = |context: &str, command: &str| {
+        let arguments: Vec<_> =
+            ["--context", context].into_iter().chain(command.split(' ')).collect();
+        federation.cli.call(&arguments)
+    };
+    let reviewed = || say("s1", "get changes -o json").out.matches("power-failure").count();
+
+    let status = say("s1", "status").out;
+    let verdict = status.split("--verdict ").nth(1).and_then(|rest| rest.split(' ').next());
+    let review =
+        format!("close change --verdict {} --review power-failure", verdict.expect(&status));
+
+    // Another organisation, a missing role, and another verdict.
+    say("s2", &review).expect(1);
+    say("s1", &review).expect(1);
+    say("s1", "create role admin softwarebetreiber --org o1").expect(0);
+    say("s1", "close change --verdict 1 --review power-failure").expect(1);
+    assert_eq!(reviewed(), 0);
+
+    say("s1", &review).expect(0);
+    assert_eq!(reviewed(), 3);
+}
+
 /// Waits until a returned site has given up all workloads that moved away, and has stopped their
 /// old copies.
 async fn expect_given_up(

@@ -289,6 +289,7 @@ fn router(shared: Arc<Shared>) -> Router {
         .route("/v1/certificates", post(certificates))
         .route("/v1/sessions/{key}", get(session))
         .route("/v1/envelopes", post(envelopes))
+        .route("/v1/watch", get(watch))
         .route("/v1/{kind}", get(list))
         .with_state(shared)
 }
@@ -374,6 +375,14 @@ async fn list(
     let (api_version, kind) = ("verbund.de/v1".to_owned(), "List".to_owned());
     let headers = [(verbund_api::VERBUND_DIRECTORY, directory.to_string())];
     (headers, Json(ResourceList { api_version, kind, metadata, items })).into_response()
+}
+
+/// Sends an empty snapshot. Like release 0.4, it does not know `omit`.
+async fn watch(Query(query): Query<BTreeMap<String, String>>) -> Response {
+    if query.contains_key("omit") {
+        return problem(Problem::with_detail(ProblemKind::BadQuery, || "no".to_owned()));
+    }
+    "event: bookmark\ndata: {\"index\":1,\"snapshot\":true}\n\n".into_response()
 }
 
 /// Returns a resource with version 1.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
-use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole};
+use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{KeyId, OrgName};
 
@@ -29,6 +29,11 @@ pub trait Lists {
         self.all(kind).await?.iter().map(|one| from_resource(one).map(Arc::new)).collect()
     }
 
+    /// Returns at least the resources of a kind that match `selector`. A site sends no others.
+    async fn matching(&self, kind: Kind, _selector: &str) -> Result<Vec<Arc<Resource>>, Failure> {
+        self.all(kind).await
+    }
+
     /// Returns the resources of a kind that `fits` accepts. A site sends only those that match
     /// `selector`.
     async fn selected<T: Typed>(
@@ -49,13 +54,9 @@ pub trait Lists {
             .transpose()
     }
 
-    /// Like [`Lists::named`], but works without a leader.
-    async fn named_stale<T: Typed>(
-        &self,
-        kind: Kind,
-        name: &str,
-    ) -> Result<Option<Arc<T>>, Failure> {
-        self.named(kind, name).await
+    /// Returns a workload with its manifests, if the source has them. Works without a leader.
+    async fn whole_workload(&self, _name: &str) -> Result<Option<Arc<Workload>>, Failure> {
+        Ok(None)
     }
 
     /// Returns the result of `compute`, which reads only resources of these kinds and the present
@@ -90,6 +91,10 @@ impl Lists for Client {
         Ok(self.list_stale(kind).await?.into_iter().map(Arc::new).collect())
     }
 
+    async fn matching(&self, kind: Kind, selector: &str) -> Result<Vec<Arc<Resource>>, Failure> {
+        Ok(self.list_selected(kind, selector).await?.into_iter().map(Arc::new).collect())
+    }
+
     async fn selected<T: Typed>(
         &self,
         kind: Kind,
@@ -105,12 +110,9 @@ impl Lists for Client {
         self.get(kind, name).await?.map(|read| from_resource(&read.value).map(Arc::new)).transpose()
     }
 
-    async fn named_stale<T: Typed>(
-        &self,
-        kind: Kind,
-        name: &str,
-    ) -> Result<Option<Arc<T>>, Failure> {
-        self.get_stale(kind, name).await?.map(|one| from_resource(&one).map(Arc::new)).transpose()
+    async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
+        let read = self.get_stale(Kind::Workload, name).await?;
+        read.map(|one| from_resource(&one).map(Arc::new)).transpose()
     }
 
     async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {

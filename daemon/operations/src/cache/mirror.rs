@@ -1,4 +1,5 @@
 //! A copy of resources that a watch keeps up to date, for processes that run for a long time.
+//! Its workloads have no manifests.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -7,13 +8,14 @@ use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use verbund_api::port::Consistency;
+use verbund_api::wire::Omit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, now};
 use verbund_model::resource::Millis;
 use verbund_model::view::{Change, Kind, Resource};
 
 use crate::cache::lists::{Lists, Typed};
-use crate::cache::stored::{CachedResource, MANIFESTS, Shared};
+use crate::cache::stored::{CachedResource, Shared};
 use crate::services::catalogue::Card;
 
 /// How often to check that the watched site still answers, and how long to wait after a watch has
@@ -70,6 +72,15 @@ impl Mirror {
         }
     }
 
+    /// Adds resources that the watch has left out of its first state. Keeps those that it has sent.
+    pub fn add(&self, omitted: impl IntoIterator<Item = Resource>) {
+        let mut resources = self.resources.write();
+        for one in omitted {
+            let known = resources.entry(one.kind).or_default().entry(one.metadata.name.clone());
+            known.or_insert_with(|| CachedResource::new(one));
+        }
+    }
+
     /// Keeps resources of these kinds up to date, through any site that answers. Calls `changed`
     /// with each changed resource, and with `None` when all may have changed. Returns only if the
     /// watch fails.
@@ -108,7 +119,7 @@ impl Mirror {
             };
 
             tokio::select! {
-                Err(failure) = client.watch_at(Consistency::Linearizable, kinds, None, each) => return failure,
+                Err(failure) = client.watch_at(Consistency::Linearizable, kinds, &[Omit::Manifests], None, each) => return failure,
                 () = other_site_answers => {}
             }
         }
@@ -226,8 +237,7 @@ impl Mirror {
         value
     }
 
-    /// Returns all resources of a kind. That is slow for workloads, orders, statements and catalogue
-    /// entries.
+    /// Returns all resources of a kind. That is slow for orders, statements and catalogue entries.
     pub fn every(&self, kind: Kind) -> Vec<Arc<Resource>> {
         self.each(kind, CachedResource::resource)
     }
@@ -258,13 +268,6 @@ fn put(resources: &mut Resources, resource: Resource) {
 impl Lists for Mirror {
     async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
         Ok(self.every(kind))
-    }
-
-    async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {
-        Ok(match fields.contains(&MANIFESTS) {
-            true => self.every(kind),
-            false => self.each(kind, CachedResource::without_manifests),
-        })
     }
 
     async fn all_typed<T: Typed>(&self, kind: Kind) -> Result<Vec<Arc<T>>, Failure> {
@@ -328,19 +331,15 @@ mod tests {
         assert_eq!(mirror.mentioning(Kind::CatalogueEntry, "alt"), ["a"]);
     }
 
-    #[tokio::test]
-    async fn workload_reads_back_with_its_manifests() {
+    #[test]
+    fn workload_is_kept_without_its_manifests() {
         let spec = json!({"rpo": 5, "manifests": [{"kind": "Service", "port": 1e300}]});
         let workload = Resource { kind: Kind::Workload, spec, ..entry("") };
         let mirror = Mirror::default();
-        mirror.see(Watched::Resource(Box::new(workload.clone())));
+        mirror.see(Watched::Resource(Box::new(workload)));
         mirror.see(Watched::Live);
 
-        assert_eq!(*mirror.one(Kind::Workload, "a").unwrap(), workload);
-        assert_eq!(mirror.mentioning(Kind::Workload, "service"), ["a"]);
-        assert_eq!(*mirror.parts(Kind::Workload, &[MANIFESTS]).await.unwrap()[0], workload);
-        let parts = mirror.parts(Kind::Workload, &["rpo"]).await.unwrap();
-        assert_eq!(parts[0].spec, json!({"rpo": 5}));
+        assert_eq!(mirror.one(Kind::Workload, "a").unwrap().spec, json!({"rpo": 5}));
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! One resource in a mirror. Kinds with many thousands of resources, and the manifests of workloads,
-//! are packed, because a tree of JSON takes ten times the memory.
+//! One resource in a mirror. Kinds with many thousands of resources are packed, because a tree of
+//! JSON takes ten times the memory. Workloads lack their manifests.
 
 use std::any::Any;
 use std::sync::{Arc, OnceLock};
@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_machine::{Held, Object};
+use verbund_machine::{Held, MANIFESTS, Object};
 use verbund_model::catalogue::{MonthlyStatement, Order, SealedPart};
 use verbund_model::resource::{CatalogueEntry, Der, Millis, Versioned};
 use verbund_model::view::{Kind, Resource};
@@ -16,9 +16,6 @@ use verbund_texts::millis_of;
 
 use crate::cache::lists::Typed;
 use crate::services::catalogue::Card;
-
-/// The field of a workload's spec that is packed.
-pub(super) const MANIFESTS: &str = "manifests";
 
 pub(super) type Shared = Arc<dyn Any + Send + Sync>;
 
@@ -31,8 +28,6 @@ pub(super) struct CachedResource {
 
 enum Stored {
     Tree(Arc<Resource>),
-    /// The tree without the manifests, and those as JSON text.
-    Workload(Arc<Resource>, Box<str>),
     Entry(Versioned<Packed>, Arc<Card>),
     Order(Versioned<Packed>),
     Statement(Versioned<Arc<MonthlyStatement>>),
@@ -64,12 +59,11 @@ impl CachedResource {
     }
 
     fn tree(mut resource: Resource) -> Self {
-        let spec = resource.spec.as_object_mut().filter(|_| resource.kind == Kind::Workload);
-        let stored = match spec.and_then(|spec| spec.remove(MANIFESTS)) {
-            Some(all) => Stored::Workload(Arc::new(resource), all.to_string().as_str().into()),
-            None => Stored::Tree(Arc::new(resource)),
-        };
-        Self { stored, listed: OnceLock::new() }
+        // Daemons of earlier releases send them.
+        if let (Kind::Workload, Some(spec)) = (resource.kind, resource.spec.as_object_mut()) {
+            spec.remove(MANIFESTS);
+        }
+        Self { stored: Stored::Tree(Arc::new(resource)), listed: OnceLock::new() }
     }
 
     fn packed(resource: &Resource) -> Option<Self> {
@@ -103,11 +97,6 @@ impl CachedResource {
     pub(super) fn resource(&self) -> Option<Arc<Resource>> {
         let object = match &self.stored {
             Stored::Tree(resource) => return Some(Arc::clone(resource)),
-            Stored::Workload(rest, manifests) => {
-                let mut whole = Resource::clone(rest);
-                whole.spec[MANIFESTS] = serde_json::from_str(manifests).ok()?;
-                return Some(Arc::new(whole));
-            }
             Stored::Entry(all, _) => Object::CatalogueEntry(held(all, all.value.read()?)),
             Stored::Order(all) => Object::Order(held(all, all.value.read()?)),
             Stored::Statement(all) => Object::Statement(held(all, (*all.value).clone())),
@@ -115,18 +104,10 @@ impl CachedResource {
         Some(Arc::new(object.render()))
     }
 
-    /// Like [`Self::resource`], but quick for a workload.
-    pub(super) fn without_manifests(&self) -> Option<Arc<Resource>> {
-        match &self.stored {
-            Stored::Workload(rest, _) => Some(Arc::clone(rest)),
-            _ => self.resource(),
-        }
-    }
-
     /// Returns the version, and the time of the last change.
     pub(super) fn version(&self) -> (u64, Millis) {
         match &self.stored {
-            Stored::Tree(one) | Stored::Workload(one, _) => (
+            Stored::Tree(one) => (
                 one.metadata.resource_version,
                 millis_of(&one.metadata.changed).unwrap_or_default(),
             ),
@@ -142,7 +123,7 @@ impl CachedResource {
     /// Returns the whole resource as `T`. A packed one is not kept in that form.
     pub(super) fn parsed<T: Typed>(&self) -> Result<Arc<T>, Failure> {
         match self.stored {
-            Stored::Tree(_) | Stored::Workload(..) | Stored::Statement(_) => self.listed(),
+            Stored::Tree(_) | Stored::Statement(_) => self.listed(),
             Stored::Entry(..) | Stored::Order(_) => self.read(),
         }
     }
@@ -155,8 +136,13 @@ impl CachedResource {
     }
 
     fn read<T: Typed>(&self) -> Result<Arc<T>, Failure> {
-        let resource =
+        let mut resource =
             self.resource().ok_or_else(|| Failure::internal("cannot unpack a resource"))?;
+        if resource.kind == Kind::Workload
+            && let Some(spec) = Arc::make_mut(&mut resource).spec.as_object_mut()
+        {
+            spec.insert(MANIFESTS.to_owned(), serde_json::json!([]));
+        }
         from_resource(&resource).map(Arc::new)
     }
 
@@ -170,7 +156,6 @@ impl CachedResource {
 
         match &self.stored {
             Stored::Tree(one) => tree(one),
-            Stored::Workload(rest, manifests) => tree(rest) || says(manifests),
             Stored::Entry(all, _) => {
                 all.value.bytes().is_some_and(|bytes| says(&String::from_utf8_lossy(&bytes)))
             }

@@ -12,7 +12,7 @@ use verbund_api::status::{Role, SiteStatus};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, read_all};
-use verbund_model::resource::{CatalogueEntry, Cluster, LeaveStep, Placement, Site, Workload};
+use verbund_model::resource::{CatalogueEntry, Cluster, LeaveStep, Placement, Site};
 use verbund_model::view::Kind;
 use verbund_model::{
     Accepted, CatalogueName, ClusterName, Command, NodeId, OrgName, SiteName, WorkloadName,
@@ -80,13 +80,10 @@ impl Leaver {
 
         let (mut workloads, mut offerings) = (BTreeSet::new(), BTreeSet::new());
         if site.is_none() {
-            let found: Vec<Workload> = read_all(client, Kind::Workload).await?;
-            workloads.extend(
-                found
-                    .into_iter()
-                    .filter(|one| one.organisation == organisation)
-                    .map(|one| one.name),
-            );
+            let own = format!("spec.organisation={organisation}");
+            for one in client.list_some(Kind::Workload, &own, &["organisation"]).await?.value {
+                workloads.insert(one.metadata.name.parse()?);
+            }
             let found: Vec<CatalogueEntry> = read_all(client, Kind::CatalogueEntry).await?;
             offerings.extend(
                 found

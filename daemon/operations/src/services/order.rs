@@ -300,7 +300,8 @@ async fn work_of(
 ) -> Result<BTreeMap<Due, Vec<(Millis, Arc<Order>)>>, Failure> {
     let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
     let mut troubled = BTreeMap::<OrderName, Millis>::new();
-    for resource in lists.all(Kind::Incident).await?.iter().filter(|one| ticket::is_open(one)) {
+    let incidents = lists.matching(Kind::Incident, ticket::OPEN_INCIDENTS).await?;
+    for resource in incidents.iter().filter(|one| ticket::is_open(one)) {
         let opened = millis_of(&resource.metadata.created).unwrap_or(now);
         let first = troubled.entry(from_resource::<Incident>(resource)?.workload).or_insert(opened);
         *first = opened.min(*first);

@@ -1,5 +1,6 @@
 //! Files that a failover has left behind.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
@@ -27,8 +28,9 @@ pub(super) async fn issues(
         Some(_) => Reach::Silent,
         None => Reach::Answers,
     };
+    let placements: BTreeMap<_, _> = placements.iter().map(|one| (&one.workload, one)).collect();
     let of_copy = |copy: &Arc<DataCopy>| {
-        let placement = placements.iter().find(|one| one.workload == copy.workload)?;
+        let placement = placements.get(&copy.workload)?;
         Some(LateFiles::of(copy, Some(placement), reach))
     };
 

@@ -42,18 +42,12 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     let former = Former::read_stale(lists).await?;
     let mut open = PlacementLists {
         placements: lists.all_typed(Kind::Placement).await?,
-        incidents: lists.all(Kind::Incident).await?,
-        changes: lists.all(Kind::Change).await?,
+        incidents: lists.matching(Kind::Incident, ticket::OPEN_INCIDENTS).await?,
+        changes: lists.matching(Kind::Change, ticket::UNREVIEWED).await?,
         clusters: lists.all_typed(Kind::Cluster).await?,
     };
 
-    // Only a workload names its organisation, and workloads are large. They are read only if one
-    // may have lost its owner.
-    let workloads = if former.organisations.is_empty() {
-        Vec::new()
-    } else {
-        lists.parts(Kind::Workload, &["organisation"]).await?
-    };
+    let workloads = lists.parts(Kind::Workload, &["organisation", "hold"]).await?;
     let orphans = open.leave_out(&former, &workloads);
 
     let mut all = awaited(&open.incidents);
@@ -64,8 +58,6 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
 
-    // Without a field that every workload has, most would have no `spec`.
-    let workloads = lists.parts(Kind::Workload, &["organisation", "hold"]).await?;
     all.extend(held(&workloads, verbund_client::now()));
 
     // An older daemon does not know this kind.
@@ -270,8 +262,11 @@ fn unreviewed(changes: &[Arc<Resource>], own: Option<&OrgName>) -> Option<Status
     };
     let first = open.iter().find(is_mine).or(open.first())?;
     let (count, mine) = (open.len(), is_mine(&first));
+    let verdict = ticket::verdict(first).filter(|_| mine && count > 1);
     let first = first.metadata.name.clone();
-    let text = if mine {
+    let text = if let Some(verdict) = verdict {
+        t!("status-unreviewed-verdict", count = count, verdict = verdict.to_string())
+    } else if mine {
         t!("status-placing-unreviewed", count = count, name = first.as_str())
     } else {
         t!("status-placing-unreviewed-others", count = count, name = first.as_str())

@@ -40,7 +40,7 @@ use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
 use crate::services::order::key::OrderKeys;
 pub use crate::workloads::prepare::Renew;
-use crate::workloads::prepare::{Ready, ready};
+use crate::workloads::prepare::{Ready, may_seal, ready, ready_from};
 use crate::workloads::rollout::{self, FirstStep, Pace};
 use crate::workloads::{database, volumes};
 
@@ -215,7 +215,7 @@ impl RequestedChanges {
                 continue;
             }
 
-            match settle(client, one, how, tell).await {
+            match settle(client, one, present.as_ref(), how, tell).await {
                 Ok(described) => sealed.extend(described),
                 Err(failure) if sealed.is_empty() => return Err(failure),
                 // Earlier workloads have their new Secrets, so their documents must follow.
@@ -270,13 +270,20 @@ pub fn directory(file: &Path) -> &Path {
 async fn settle(
     client: &Client,
     one: &mut Prepared,
+    present: Option<&Resource>,
     how: &How<'_>,
     tell: &mut (dyn FnMut(&str) + Send),
 ) -> Result<Option<Described>, Failure> {
     let about = one.about();
     let RequestedChange::Workload(described) = &mut one.requested else { return Ok(None) };
 
-    let mut ready = ready(client, described, &how.secrets).await?;
+    // Earlier documents may have taken long, so a write in this step needs the newest state.
+    let writes = may_seal(&described.workload) || how.pace.is_some_and(|pace| pace.one_by_one);
+    let mut ready = if writes {
+        ready(client, described, &how.secrets).await?
+    } else {
+        ready_from(client, described, &how.secrets, present).await?
+    };
     if let Some(seen) = how.plan {
         one.expect = ready.expected(client, seen).await?;
     }
@@ -668,16 +675,19 @@ async fn existing(
     client: &Client,
     prepared: &[&Prepared],
 ) -> Result<Vec<Option<Resource>>, Failure> {
-    let mut existed = Vec::with_capacity(prepared.len());
-    if prepared.len() <= 8 {
-        for one in prepared {
-            existed.push(client.get(one.kind, &one.name).await?.map(|read| read.value));
-        }
-        return Ok(existed);
-    }
+    // The lists of these kinds are much larger than any file.
+    let (single, listed): (Vec<_>, Vec<_>) =
+        prepared.iter().map(|one| (one.kind, one.name.as_str())).partition(|(kind, _)| {
+            prepared.len() <= 8 || matches!(kind, Kind::Workload | Kind::Change)
+        });
 
-    let mut all = BTreeMap::new();
-    for kind in prepared.iter().map(|p| p.kind).collect::<BTreeSet<_>>() {
+    let found = client.get_each(&single).await?;
+    let mut all: BTreeMap<_, _> = (single.into_iter().zip(found))
+        .filter_map(|((kind, name), found)| Some(((kind, name.to_owned()), found?)))
+        .collect();
+
+    let kinds: BTreeSet<Kind> = listed.into_iter().map(|(kind, _)| kind).collect();
+    for kind in kinds {
         all.extend(
             client
                 .list(kind)

@@ -1,7 +1,7 @@
 //! The data that agents have reported to the log: what no copy uses any more, and what keeps a
 //! workload from failing over by itself.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -135,10 +135,14 @@ async fn local_claims(lists: &impl Lists, rows: &[&StoredData]) -> Vec<LocalClai
     let workloads = lists.parts(Kind::Workload, &["failover"]).await.unwrap_or_default();
     let placements = lists.all_typed::<Placement>(Kind::Placement).await.unwrap_or_default();
 
+    let workloads: BTreeMap<_, _> =
+        workloads.iter().map(|one| (&*one.metadata.name, one)).collect();
+    let placements: BTreeMap<_, _> = placements.iter().map(|one| (&one.workload, one)).collect();
+
     let of_row = |row: &&StoredData| {
-        let workload = workloads.iter().find(|one| one.metadata.name == row.workload.as_str())?;
+        let workload = workloads.get(row.workload.as_str())?;
         let failover = serde_json::from_value(workload.spec["failover"].clone()).ok()?;
-        LocalClaims::of(row, placements.iter().find(|one| one.workload == row.workload)?, failover)
+        LocalClaims::of(row, placements.get(&row.workload)?, failover)
     };
     rows.iter().filter_map(of_row).collect()
 }

@@ -18,7 +18,7 @@ use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
 use verbund_machine::planner::Rule;
 use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload, WorkloadSpec};
-use verbund_model::view::Kind;
+use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
@@ -31,7 +31,7 @@ use crate::documents::document::{Described, volatile};
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::database::authority;
 use crate::workloads::files::manifests::Advice;
-use crate::workloads::secret::among::{GivenAuthority, Parted, part};
+use crate::workloads::secret::among::{GivenAuthority, Parted, may_be_secret, part};
 use crate::workloads::secret::recipients::Recipients;
 use crate::workloads::secret::{find, recipients};
 use crate::workloads::{database, secret};
@@ -87,9 +87,19 @@ pub async fn ready(
     described: &Described,
     how: &SecretsAmong,
 ) -> Result<Ready, Failure> {
+    let read = client.get(Kind::Workload, described.workload.name.as_str()).await?;
+    ready_from(client, described, how, read.map(|read| read.value).as_ref()).await
+}
+
+/// Like [`ready`], if the caller has already read the workload, or has found that there is none.
+pub(super) async fn ready_from(
+    client: &Client,
+    described: &Described,
+    how: &SecretsAmong,
+    read: Option<&Resource>,
+) -> Result<Ready, Failure> {
     let name = described.workload.name.clone();
-    let read = client.get(Kind::Workload, name.as_str()).await?.map(|read| read.value);
-    let now = read.as_ref().map(from_resource).transpose()?;
+    let now = read.map(from_resource).transpose()?;
     let version = read.map_or(0, |read| read.metadata.resource_version);
 
     let Parted { mut workload, mut volatile, names, fixed, generated, authority, bound } =
@@ -176,6 +186,11 @@ pub async fn ready(
     how.renew.exempt(&workload, &mut volatile);
     keep(&mut workload, &volatile, now.as_ref(), scope);
     Ok(Ready { workload, now, version, secrets: names, bound, parts, kept, remarks })
+}
+
+/// Returns false if [`Ready::seal`] has nothing to write for this workload.
+pub(super) fn may_seal(workload: &Workload) -> bool {
+    workload.spec.database().is_some() || workload.spec.manifests.iter().any(may_be_secret)
 }
 
 /// The CA of a workload's database.

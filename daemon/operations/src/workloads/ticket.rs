@@ -5,11 +5,16 @@ use verbund_client::{Change, Client};
 use verbund_model::catalogue::Order;
 use verbund_model::resource::Coverage;
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Command, OrgName, TicketName, WorkloadName};
+use verbund_model::{Accepted, Command, OrgName, TicketName, WorkloadName};
 use verbund_texts::t;
 
-use crate::cache::lists::Lists as _;
+use crate::cache::lists::{Lists as _, organisation_of};
 use crate::changes::change;
+
+/// The selector for incidents that are open.
+pub const OPEN_INCIDENTS: &str = "status.resolved=false";
+/// The selector for emergency changes that wait for their review.
+pub const UNREVIEWED: &str = "status.closed=false,status.kind=emergency";
 
 #[must_use]
 pub fn open_change(
@@ -27,6 +32,40 @@ pub fn open_change(
 #[must_use]
 pub fn close_change(name: TicketName, review: String) -> Change {
     change(t!("about-close-change", name = name.as_str()), Command::CloseChange { name, review })
+}
+
+/// Returns the verdict that has caused a change.
+#[must_use]
+pub fn verdict(change: &Resource) -> Option<u64> {
+    verbund_texts::verdict_of(change.spec["description"].as_str()?)?.parse().ok()
+}
+
+/// Closes all emergency changes that a verdict has opened for the author's organisation, with one
+/// review. Returns the result for each. Fails if none is open.
+pub async fn review_verdict(
+    client: &Client,
+    index: u64,
+    review: &str,
+) -> Result<Vec<(TicketName, Result<Accepted, Failure>)>, Failure> {
+    let key = client.get(Kind::Key, &client.author().await?.id().to_string()).await?;
+    let mut names: Vec<TicketName> = Vec::new();
+
+    if let Some(own) = key.and_then(|key| organisation_of(&key.value)) {
+        let selector = format!("{UNREVIEWED},spec.organisation={own}");
+        for change in client.list_some(Kind::Change, &selector, &[]).await?.value {
+            if verdict(&change) == Some(index) {
+                names.push(change.metadata.name.parse()?);
+            }
+        }
+    }
+    if names.is_empty() {
+        let problem = t!("review-verdict-none", verdict = index.to_string());
+        return Err(Failure::new(problem).remedy(t!("review-verdict-none-remedy")));
+    }
+
+    let changes = names.iter().map(|name| close_change(name.clone(), review.to_owned())).collect();
+    let results = client.write_all(changes).await?;
+    Ok(names.into_iter().zip(results).collect())
 }
 
 /// Who reports an incident.
@@ -85,8 +124,9 @@ pub fn close_incident(name: TicketName) -> Change {
     change(t!("about-close-incident", name = name.as_str()), Command::CloseIncident { name })
 }
 
-pub fn is_open(incident: &Resource) -> bool {
-    incident.status["resolved"] == false
+/// Returns true if an incident or a change is open.
+pub fn is_open(ticket: &Resource) -> bool {
+    ticket.status["resolved"] == false || ticket.status["closed"] == false
 }
 
 /// Returns what a person must decide about an incident, and what may be lost by it. Returns `None`

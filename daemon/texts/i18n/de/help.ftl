@@ -427,6 +427,7 @@ help-create-change_name = Name des Changes.
 help-create-change_workload = Name des Fachverfahrens.
 help-create-change_description = Beschreibung des Changes.
 help-close-change_name = Name des Changes.
+help-close-change_verdict = Alle Notfall-Changes Ihrer Organisation aus dieser Feststellung abschließen.
 help-close-change_review = Ergebnis der Prüfung; für einen Notfall-Change nötig.
 help-incident = Störungen verwalten, die Fachverfahren betreffen
 help-incident-list = Offene Störungen auflisten

@@ -58,6 +58,9 @@ page-count = { $count ->
 }
 page-nothing-found = Nichts gefunden.
 page-before = Vorige
+page-without-manifests = Diese Suche lässt die Manifeste aus.
+page-without-closed = Diese Liste lässt ältere geschlossene Einträge aus.
+page-read-all = Auch diese einbeziehen
 page-behind = Nächste
 page-overview = Übersicht
 page-workloads = Fachverfahren

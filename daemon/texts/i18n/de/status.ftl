@@ -86,6 +86,7 @@ status-site-no-room = { $count ->
    *[other] Für { $count } davon hat kein Cluster Platz. Den Standort zurückholen oder Platz schaffen (verbund why { $workload })
 }
 status-site-next = Den Standort zurückholen oder einen Failover starten (verbund failover { $workload })
+status-unreviewed-verdict = { $count } Notfall-Changes sind noch zu prüfen, zuerst: verbund close change --verdict { $verdict } --review TEXT
 status-unreviewed-plain = { $count ->
     [one] Ein Notfall-Change ist noch zu prüfen
    *[other] { $count } Notfall-Changes sind noch zu prüfen

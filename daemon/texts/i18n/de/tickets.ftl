@@ -1,5 +1,8 @@
 ### Änderungen und Störungen.
 
+review-verdict-none = Ihre Organisation hat keinen offenen Notfall-Change aus der Feststellung { $verdict }
+review-verdict-none-remedy = Welche Prüfung ansteht, zeigt: verbund status
+review-verdict-closed = { $closed } von { $all } Notfall-Changes sind geschlossen.
 about-close-change = den Change { $name } abschließen
 about-close-incident = die Störung { $name } schließen
 about-open-change = den Change { $name } eröffnen

@@ -427,6 +427,7 @@ help-create-change_name = Name of the change.
 help-create-change_workload = Name of the workload.
 help-create-change_description = Description of the change.
 help-close-change_name = Name of the change.
+help-close-change_verdict = Close all emergency changes that this verdict has opened for your organisation.
 help-close-change_review = Result of the review; required for an emergency change.
 help-incident = Manage incidents that affect workloads
 help-incident-list = List open incidents

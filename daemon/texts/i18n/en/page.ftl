@@ -58,6 +58,9 @@ page-count = { $count ->
 }
 page-nothing-found = Nothing found.
 page-before = Previous
+page-without-manifests = This search leaves out the manifests.
+page-without-closed = This list leaves out older closed entries.
+page-read-all = Include them
 page-behind = Next
 page-overview = Overview
 page-workloads = Workloads

@@ -82,6 +82,7 @@ status-site-no-room = { $count ->
    *[other] No cluster has room for { $count } of them. Bring the site back, or make room (verbund why { $workload })
 }
 status-site-next = Bring the site back, or start a failover (verbund failover { $workload })
+status-unreviewed-verdict = { $count } emergency changes must still be reviewed, first: verbund close change --verdict { $verdict } --review TEXT
 status-unreviewed-plain = { $count ->
     [one] One emergency change must still be reviewed
    *[other] { $count } emergency changes must still be reviewed

@@ -109,13 +109,37 @@ pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
         }
         (Some(name), false) => print_one(app, &client, get.kind, &name).await,
         (None, false) => {
-            let mut read = client.list(get.kind).await?;
+            let fields = shown_fields(app, get.kind, get.sort_by.as_deref());
+            let mut read =
+                client.list_some(get.kind, &selector(get.kind, &get.filter), &fields).await?;
             if get.kind == Kind::Directive {
                 add_unrecorded(app, &client, &mut read.value).await?;
             }
             keep(&client, &mut read.value, &get.filter).await?;
             print_sorted(app, &client, get.kind, read, get.sort_by.as_deref()).await
         }
+    }
+}
+
+/// Returns the fields of the spec that a list needs, or none if it needs all.
+fn shown_fields<'a>(app: &App, kind: Kind, sort_by: Option<&'a str>) -> Vec<&'a str> {
+    if kind != Kind::Workload || !matches!(app.output.format(), Format::Table | Format::Name) {
+        return Vec::new();
+    }
+
+    let sorted = sort_by.and_then(|path| path.trim_start_matches('.').strip_prefix("spec."));
+    let sorted = sorted.and_then(|path| path.split(['.', ',']).find(|field| !field.is_empty()));
+    ["organisation", "customer", "priority"].into_iter().chain(sorted).collect()
+}
+
+/// Returns the part of a filter that the site can apply.
+fn selector(kind: Kind, filter: &Filter) -> String {
+    match (kind, &filter.workload, &filter.organisation) {
+        (Kind::Change | Kind::Incident | Kind::Secret, Some(name), _) => {
+            format!("spec.workload={name}")
+        }
+        (Kind::Workload, _, Some(name)) => format!("spec.organisation={name}"),
+        _ => String::new(),
     }
 }
 
@@ -230,8 +254,9 @@ async fn keep(
     let is_own = |one: &Resource| one.spec["organisation"] == organisation.as_str();
     let mut own = BTreeSet::new();
     for kind in [Kind::Site, Kind::Workload] {
-        let all = client.list(kind).await?.value;
-        own.extend(all.into_iter().filter(&is_own).map(|one| (kind, one.metadata.name)));
+        let selector = format!("spec.organisation={organisation}");
+        let all = client.list_some(kind, &selector, &["organisation"]).await?.value;
+        own.extend(all.into_iter().map(|one| (kind, one.metadata.name)));
     }
     let lies_there = |one: &Resource, kind: Kind, field: &str| {
         one.spec[field].as_str().is_some_and(|name| own.contains(&(kind, name.to_owned())))
@@ -257,13 +282,15 @@ pub async fn list(app: &App, list: List) -> Result<Exit, Failure> {
     if list.watch {
         return follow(app, &client, list.kind, None).await;
     }
-    let read = client.list(list.kind).await?;
+    let fields = shown_fields(app, list.kind, list.sort_by.as_deref());
+    let read = client.list_some(list.kind, "", &fields).await?;
     print_sorted(app, &client, list.kind, read, list.sort_by.as_deref()).await
 }
 
 /// Prints all resources of a kind.
 pub async fn print_list(app: &App, client: &Client, kind: Kind) -> Result<Exit, Failure> {
-    print_sorted(app, client, kind, client.list(kind).await?, None).await
+    let read = client.list_some(kind, "", &shown_fields(app, kind, None)).await?;
+    print_sorted(app, client, kind, read, None).await
 }
 
 /// Prints resources, sorted by a field if one is given.

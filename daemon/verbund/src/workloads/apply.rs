@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::{Value, json};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, read_all, say};
+use verbund_client::{Client, from_resource, read_all, say};
 use verbund_model::resource::{Cluster, CopyRole, Placement, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, OrgName, WorkloadName};
@@ -247,7 +247,10 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
         Some(only) if applied.len() == 1 => {
             placing::placement(client, only).await.map(Vec::from_iter)
         }
-        Some(_) => read_all(client, Kind::Placement).await,
+        Some(_) => {
+            let read = client.list_some(Kind::Placement, "status.waiting=notPlaceable", &[]).await;
+            read.and_then(|read| read.value.iter().map(from_resource).collect())
+        }
     };
     let placements = placements.unwrap_or_default();
 

@@ -4,6 +4,7 @@
 mod server;
 
 use clap::Args;
+use futures::StreamExt as _;
 use serde_json::{Value, json};
 use verbund_agent_core::claims;
 use verbund_client::exit::Exit;
@@ -23,6 +24,9 @@ use verbund_view::{Paint, Tone, clean_line, rules};
 use super::apply::{Prune, SecretsAmong};
 use super::workload::{Render, WorkloadCommand};
 use crate::app::App;
+
+/// The number of workloads that are planned at the same time, unless API servers are asked.
+const AT_ONCE: usize = 8;
 use crate::output::print;
 
 /// `plan`
@@ -48,9 +52,19 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
     let requested = super::apply::read(app, &plan.of.files, plan.of.organisation.as_ref()).await?;
     let secrets = plan.secrets.how(&requested)?;
     let client = app.client()?;
+
+    let each = requested.workloads().map(async |workload| {
+        let mut notes = Vec::new();
+        let mut tell = |note: &str| notes.push(note.to_owned());
+        let planned = plan_one(&client, workload, &secrets, plan.server, &mut tell).await;
+        (notes, planned)
+    });
+    let mut each = futures::stream::iter(each).buffered(if plan.server { 1 } else { AT_ONCE });
+
     let mut all = Vec::new();
-    for workload in requested.workloads() {
-        all.push(plan_one(&client, workload, &secrets, plan.server, &mut say).await?);
+    while let Some((notes, planned)) = each.next().await {
+        notes.iter().for_each(|note| say(note));
+        all.push(planned?);
     }
     let others = requested.plan_others(&client).await?;
     let surplus =

@@ -117,7 +117,7 @@ async fn taken(client: &Client, former: &Former) -> Result<BTreeSet<WorkloadName
     let workloads = if former.organisations.is_empty() {
         Vec::new()
     } else {
-        client.list(Kind::Workload).await?.value
+        client.list_some(Kind::Workload, "", &["organisation"]).await?.value
     };
     let owned = workloads.iter().filter(|workload| !former.owns(workload));
     owned.map(|workload| Ok(workload.metadata.name.parse()?)).collect()
@@ -131,7 +131,8 @@ async fn list(
     workload: Option<&WorkloadName>,
     to_rotate: bool,
 ) -> Result<Exit, Failure> {
-    let mut read = client.list(Kind::Secret).await?;
+    let selector = workload.map(|name| format!("spec.workload={name}")).unwrap_or_default();
+    let mut read = client.list_some(Kind::Secret, &selector, &[]).await?;
     let former = Former::read(client).await?;
     let taken = taken(client, &former).await?;
 

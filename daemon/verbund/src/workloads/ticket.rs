@@ -2,13 +2,14 @@
 //! which workloads move, and incidents.
 
 use clap::{Args, Subcommand, ValueEnum};
+use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::resource::Coverage;
-use verbund_model::view::{Kind, Resource};
+use verbund_model::view::Kind;
 use verbund_model::{OrgName, TicketName, WorkloadName};
-use verbund_operations::workloads::ticket::{self, awaits, is_open};
+use verbund_operations::workloads::ticket::{self, OPEN_INCIDENTS, awaits};
 use verbund_texts::t;
 
 use crate::app::App;
@@ -46,9 +47,7 @@ pub enum IncidentCommand {
 pub async fn change(app: &App, command: ChangeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
     match command {
-        ChangeCommand::List { workload } => {
-            list(app, &client, Kind::Change, |change| is_of(change, workload.as_ref())).await
-        }
+        ChangeCommand::List { workload } => list(app, &client, Kind::Change, workload, None).await,
         ChangeCommand::Show { name } => print_one(app, &client, Kind::Change, name.as_str()).await,
     }
 }
@@ -57,10 +56,7 @@ pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failu
     let client = app.client()?;
     match command {
         IncidentCommand::List { workload, all } => {
-            let wanted = |incident: &Resource| {
-                is_of(incident, workload.as_ref()) && (all || is_open(incident))
-            };
-            list(app, &client, Kind::Incident, wanted).await
+            list(app, &client, Kind::Incident, workload, (!all).then_some(OPEN_INCIDENTS)).await
         }
         IncidentCommand::Show { name } => {
             print_one(app, &client, Kind::Incident, name.as_str()).await
@@ -71,14 +67,30 @@ pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failu
 /// `close change`
 #[derive(Args)]
 pub struct CloseChange {
-    #[arg(value_name = "CHANGE")]
-    pub name: TicketName,
+    #[arg(value_name = "CHANGE", required_unless_present = "verdict")]
+    pub name: Option<TicketName>,
+    #[arg(long, value_name = "INDEX", conflicts_with = "name", requires = "review")]
+    pub verdict: Option<u64>,
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub review: String,
 }
 
 pub async fn close_change(app: &App, args: CloseChange) -> Result<Exit, Failure> {
-    app.change(&*app.client()?, ticket::close_change(args.name, args.review)).await
+    let client = app.client()?;
+    if let Some(name) = args.name {
+        return app.change(&client, ticket::close_change(name, args.review)).await;
+    }
+
+    let all =
+        ticket::review_verdict(&client, args.verdict.unwrap_or_default(), &args.review).await?;
+    let closed: Vec<_> =
+        all.iter().filter(|(_, result)| result.is_ok()).map(|(name, _)| name).collect();
+    app.output.value(&json!({ "closed": closed }), || {
+        t!("review-verdict-closed", closed = closed.len(), all = all.len()) + "\n"
+    })?;
+
+    // The failures usually have one cause, and running the command again closes the rest.
+    all.into_iter().find_map(|(_, result)| result.err()).map_or(Ok(Exit::Ok), Err)
 }
 
 /// `close incident`
@@ -148,18 +160,16 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
     app.change(&client, report).await
 }
 
-fn is_of(resource: &Resource, workload: Option<&WorkloadName>) -> bool {
-    workload.is_none_or(|workload| resource.spec["workload"] == workload.as_str())
-}
-
 async fn list(
     app: &App,
     client: &Client,
     kind: Kind,
-    wanted: impl Fn(&Resource) -> bool,
+    workload: Option<WorkloadName>,
+    condition: Option<&str>,
 ) -> Result<Exit, Failure> {
-    let mut read = client.list(kind).await?;
-    read.value.retain(|resource| wanted(resource));
+    let own = workload.map(|name| format!("spec.workload={name}"));
+    let selector: Vec<&str> = own.as_deref().into_iter().chain(condition).collect();
+    let read = client.list_some(kind, &selector.join(","), &[]).await?;
     if read.value.is_empty() && app.output.format() == Format::Table {
         say(&t!("resource-empty", kind = kind.plural()));
         return Ok(Exit::Ok);

@@ -1,13 +1,14 @@
 //! `verbund get workloads`, `verbund describe workload`, `verbund update workload` and
 //! `verbund plan --render`: workloads and their placement.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, say};
+use verbund_client::{Client, from_resource, read_all, say};
 use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{ClusterName, OrgName, WorkloadName};
@@ -174,8 +175,11 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
         return crate::resources::get::print_list(app, client, Kind::Workload).await;
     }
 
-    let workloads = client.list(Kind::Workload).await?.value;
-    let placements = client.list(Kind::Placement).await?.value;
+    let shown = ["organisation", "mode", "priority"];
+    let workloads = client.list_some(Kind::Workload, "", &shown).await?.value;
+    let placements: Vec<Placement> = read_all(client, Kind::Placement).await?;
+    let placements: BTreeMap<_, _> =
+        placements.iter().map(|one| (one.workload.as_str(), one)).collect();
     let silences = Silences::ask(client).await;
     if workloads.is_empty() {
         say(&t!("resource-empty", kind = Kind::Workload.plural()));
@@ -190,21 +194,17 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
         t!("column-runs"),
     ]);
 
-    for resource in &workloads {
-        let workload: Workload = from_resource(resource)?;
-        let placed =
-            placements.iter().find(|placed| placed.metadata.name == resource.metadata.name);
-        let placed: Option<Placement> = placed.map(from_resource).transpose()?;
-        let runs = placed
-            .as_ref()
+    for Resource { metadata, spec, status, .. } in workloads {
+        let runs = placements
+            .get(metadata.name.as_str())
             .map_or_else(|| t!("copy-none"), |placed| placing::line(placed, &silences));
-        let runs = if workload.deleting { t!("workload-deleting", runs = runs) } else { runs };
-        let (name, organisation) = (workload.name.to_string(), workload.organisation.to_string());
+        let runs =
+            if status["deleting"] == true { t!("workload-deleting", runs = runs) } else { runs };
         table.row(vec![
-            name,
-            organisation,
-            mode(&workload.spec.mode),
-            workload.spec.priority.to_string(),
+            metadata.name,
+            spec["organisation"].as_str().unwrap_or_default().to_owned(),
+            mode(&serde_json::from_value(spec["mode"].clone())?),
+            spec["priority"].to_string(),
             runs,
         ]);
     }
@@ -218,9 +218,8 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
     };
     let resource = read.value;
     let placement = placing::placement(client, name).await?;
-    let mut incidents = client.list(Kind::Incident).await?.value;
-    incidents
-        .retain(|incident| incident.spec["workload"] == name.as_str() && ticket::is_open(incident));
+    let open = format!("spec.workload={name},{}", ticket::OPEN_INCIDENTS);
+    let incidents = client.list_some(Kind::Incident, &open, &[]).await?.value;
     let stopping = match &placement {
         Some(placement) => unconfirmed(client, placement).await?,
         None => Vec::new(),

@@ -33,13 +33,15 @@ use crate::server::input::Input;
 const SHOWN: usize = 40;
 
 /// Returns the page with the editor, either empty or with the document of a resource.
-pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
+pub async fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     if input.has("outline") {
         return Ok(offer_form::page(ui, input));
     }
 
-    let known =
-        input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
+    let known = match input.get("kind").parse::<Kind>().ok() {
+        Some(kind) => ui.live.whole(kind, input.get("name")).await?,
+        None => None,
+    };
     let text = known.as_deref().map(document).transpose()?.unwrap_or_default();
     Ok(Page {
         title: t!("page-apply"),

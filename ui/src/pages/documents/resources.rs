@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use verbund_api::wire::watched_by_default;
+use verbund_client::escape;
 use verbund_client::failure::Failure;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::documents::yaml;
+use verbund_operations::workloads::ticket;
 use verbund_texts::t;
 use verbund_view::kinds;
 
@@ -18,8 +20,13 @@ use crate::server::input::Input;
 pub fn kinds(ui: &WebUi) -> Page {
     let counts = ui.live.counts();
     let row = |kind: Kind| {
-        let count = counts.get(&kind).copied().unwrap_or_default();
-        vec![Cell::link(name(kind), path("/resources", kind.plural())), count.to_string().into()]
+        let count = if matches!(kind, Kind::Change | Kind::Incident) {
+            let open = ui.live.every(kind).iter().filter(|one| ticket::is_open(one)).count();
+            t!("page-count-open", count = open)
+        } else {
+            counts.get(&kind).copied().unwrap_or_default().to_string()
+        };
+        vec![Cell::link(name(kind), path("/resources", kind.plural())), count.into()]
     };
     let table = Table {
         caption: t!("page-resources"),
@@ -41,27 +48,30 @@ pub fn name(kind: Kind) -> String {
     verbund_texts::text(&id, &[])
 }
 
-pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
-    let kind: Kind = kind.parse().ok()?;
+pub async fn list(ui: &WebUi, kind: &str, input: &Input) -> Result<Option<Page>, Failure> {
+    let Ok(kind) = kind.parse::<Kind>() else { return Ok(None) };
     let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));
-    let all = ui.live.mentioning(kind, &wanted);
-    let count = all.len();
+    let to = path("/resources", kind.plural());
+    let to_all = format!("{to}?all=yes&q={}", escape(&wanted));
+
+    let asks_site = input.has("all");
+    let (mut shown, count, further) = if asks_site {
+        let (found, next) = search_at_site(ui, kind, &wanted, input.get("continue")).await?;
+        let next = next.map(|token| format!("{to_all}&continue={}", escape(&token)));
+        let count = found.len();
+        (found, count, next.map(|to| Block::Links(vec![Cell::link(t!("page-behind"), to)])))
+    } else {
+        let all = ui.live.mentioning(kind, &wanted);
+        let rows = all.iter().skip(from).take(search::ROWS);
+        let found = rows.filter_map(|name| ui.live.one(kind, name)).map(Arc::unwrap_or_clone);
+        (found.collect(), all.len(), search::further(&to, input, from, all.len()))
+    };
 
     let silences = sites::silences(ui);
-    let noted = |one: Arc<Resource>| {
-        let mut one = Arc::unwrap_or_clone(one);
-        silences.note(&mut one, |name| ui.live.one(Kind::Placement, name));
-        one
-    };
-    let shown: Vec<Resource> = all
-        .iter()
-        .skip(from)
-        .take(search::ROWS)
-        .filter_map(|name| ui.live.one(kind, name))
-        .map(noted)
-        .collect();
+    for one in &mut shown {
+        silences.note(one, |name| ui.live.one(Kind::Placement, name));
+    }
 
-    let to = path("/resources", kind.plural());
     let mut table = listing(name(kind), kinds::of_resources(&shown));
     for row in &mut table.rows {
         if let Some(first) = row.first_mut() {
@@ -69,17 +79,54 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
         }
     }
     let mut blocks = vec![Block::Table(table)];
-    blocks.extend(search::further(&to, input, from, count));
-    let lead = vec![
+    blocks.extend(further);
+
+    let mut lead = vec![
         Block::Links(vec![Cell::link(t!("page-resources"), "/resources")]),
         search::form(&to, input),
     ];
-    Some(Page {
+    let omitted = match kind {
+        Kind::Workload if !wanted.is_empty() => Some(t!("page-without-manifests")),
+        Kind::Change | Kind::Incident => Some(t!("page-without-closed")),
+        _ => None,
+    };
+    if let Some(text) = omitted.filter(|_| !asks_site) {
+        lead.extend([
+            Block::Text(text),
+            Block::Links(vec![Cell::link(t!("page-read-all"), to_all)]),
+        ]);
+    }
+
+    Ok(Some(Page {
         title: name(kind),
+        still: asks_site,
         lead,
         sections: vec![section("list", t!("page-count", count = count), blocks)],
         ..Page::default()
-    })
+    }))
+}
+
+/// Reads whole resources from the position `token` on, until enough of them contain a text. Returns
+/// those, and the position of the rest.
+async fn search_at_site(
+    ui: &WebUi,
+    kind: Kind,
+    wanted: &str,
+    token: &str,
+) -> Result<(Vec<Resource>, Option<String>), Failure> {
+    let mentions = |one: &Resource| {
+        format!("{} {} {}", one.metadata.name, one.spec, one.status).to_lowercase().contains(wanted)
+    };
+    let (mut found, mut token) = (Vec::new(), (!token.is_empty()).then(|| token.to_owned()));
+
+    loop {
+        let (page, next) = ui.client.page(kind, "", search::ROWS, token.as_deref()).await?.value;
+        found.extend(page.into_iter().filter(mentions));
+        if next.is_none() || found.len() >= search::ROWS {
+            return Ok((found, next));
+        }
+        token = next;
+    }
 }
 
 /// Shortens a name that is a hash.
@@ -88,9 +135,9 @@ fn shortened(name: &str) -> String {
     if is_hash { format!("{}…", &name[..12]) } else { name.to_owned() }
 }
 
-pub fn one(ui: &WebUi, kind: &str, named: &str) -> Result<Option<Page>, Failure> {
+pub async fn one(ui: &WebUi, kind: &str, named: &str) -> Result<Option<Page>, Failure> {
     let Ok(kind) = kind.parse::<Kind>() else { return Ok(None) };
-    let Some(resource) = ui.live.one(kind, named) else { return Ok(None) };
+    let Some(resource) = ui.live.whole(kind, named).await? else { return Ok(None) };
     let document = Block::Code(yaml::text(&*resource)?);
     let mut links = vec![Cell::link(name(kind), path("/resources", kind.plural()))];
     if documents::CHANGEABLE.contains(&kind) {

@@ -317,9 +317,8 @@ pub fn delivery_form(ui: &WebUi, entry: &str) -> Option<Block> {
     ))
 }
 
-pub fn delivery_file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
-    let workload =
-        ui.live.one_typed::<Workload>(Kind::Workload, form.get("workload")).ok_or_else(gone)?;
+pub async fn delivery_file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
+    let workload = ui.live.with_manifests(form.get("workload")).await?.ok_or_else(gone)?;
     let secrets = ui.live.typed_below::<SealedSecret>(Kind::Secret, &format!("{}.", workload.name));
 
     let text = yaml::text(&delivery::outline(&form.parse("entry")?, &workload, &secrets))?;

@@ -54,10 +54,14 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     }
     let offer = shop.published(&order.entry, Some(&order.version)).ok().map(|found| found.offer);
     let read = async {
-        tokio::join!(history::read(&ui.client, &order.name), ui.client.has_format(ORDER_HISTORY))
+        tokio::join!(
+            history::read(&ui.client, &order.name),
+            ui.client.has_format(ORDER_HISTORY),
+            ui.live.read_history(order.name.as_str())
+        )
     };
     let (history, has_history) = match tokio::time::timeout(PATIENCE, read).await {
-        Ok((history, format)) => (history.ok(), format.unwrap_or(true)),
+        Ok((history, format, incidents)) => (incidents.and(history).ok(), format.unwrap_or(true)),
         Err(_) => (None, true),
     };
 

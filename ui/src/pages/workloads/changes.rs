@@ -15,8 +15,8 @@ use crate::server::input::Input;
 
 /// Shows the change under which a workload moved. Emergency changes stay open until somebody has
 /// reviewed them.
-pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
-    let Some(resource) = ui.live.one(Kind::Change, name) else { return Ok(None) };
+pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
+    let Some(resource) = ui.live.whole(Kind::Change, name).await? else { return Ok(None) };
     let change: ChangeTicket = from_resource(&resource)?;
 
     let workload = change.workload.to_string();

@@ -19,7 +19,7 @@ use crate::server::drills::Drill;
 /// How the log begins the description of the change under which a drill moves a workload.
 const DESCRIBED: &str = "drill, ";
 
-pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
+pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     if ui.live.one(Kind::Workload, name).is_none() {
         return Ok(None);
     }
@@ -29,7 +29,11 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let none = || (Block::alert(Tone::Info, t!("page-drill-none")), vec![begin(name)]);
     let (state, mut sections) = shown.unwrap_or_else(none);
     sections.push(workloads::runs(ui, placement.as_ref()));
-    sections.push(section("past", t!("page-drills"), vec![Block::Table(past(ui, name))]));
+    let past = match ui.live.read_history(name).await {
+        Ok(()) => Block::Table(past(ui, name)),
+        Err(failure) => Block::Text(failure.problem().to_owned()),
+    };
+    sections.push(section("past", t!("page-drills"), vec![past]));
     let lead = vec![state];
     let title = t!("page-move-title", what = t!("page-drill"), workload = name);
     Ok(Some(Page { title, lead, sections, ..Page::default() }))

@@ -18,6 +18,7 @@ use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Section, Table, Tone};
+use crate::pages::gone;
 use crate::pages::workloads::moves::verb;
 use crate::parts::health::{self, Assessed, Health};
 use crate::parts::shop::Shop;
@@ -36,8 +37,22 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let Some(workload) = shop.workload(name) else { return Ok(None) };
     let placement: Option<Placement> =
         ui.live.one(Kind::Placement, name).map(|resource| from_resource(&resource)).transpose()?;
-    let report = ui.client.why(&workload.name).await.map(|read| read.value);
-    let standby = standby::show(ui, &workload, report.as_ref()).await?;
+    let (report, whole, has_history) = tokio::join!(
+        ui.client.why(&workload.name),
+        ui.live.with_manifests(name),
+        ui.live.read_history(name)
+    );
+    let report = report.map(|read| read.value);
+    let whole =
+        whole.and_then(|whole| whole.filter(|one| shop.shows_workload(one)).ok_or_else(gone));
+
+    // The rest of the page is useful even if no site answers.
+    let unread = |failure: Failure| Block::Text(ui.explained(failure).problem().to_owned());
+    let whole = whole.map_err(unread);
+    let standby = match &whole {
+        Ok(whole) => standby::show(ui, whole, report.as_ref()).await?,
+        Err(reason) => section("standby", t!("page-standby"), vec![reason.clone()]),
+    };
     let is_mine = shop.me.runs_workloads_of() == Some(&workload.organisation);
 
     let moves = if is_mine { moves(ui, &workload, placement.as_ref()) } else { Vec::new() };
@@ -45,21 +60,26 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     sections.extend((!shop.me.is_visitor).then(|| ways(&workload, moves.clone(), is_mine)));
     sections.extend(placement.as_ref().and_then(|placement| timeline::show(ui, placement)));
     sections.push(standby);
-    // The rest of the page is useful even if no site answers.
     sections.push(match report {
         Ok(report) => matrix(&report),
         Err(failure) => {
             section("why", t!("page-why"), vec![Block::Text(failure.problem().to_owned())])
         }
     });
-    sections.push(history(ui, name));
+    sections.push(match has_history {
+        Ok(()) => history(ui, name),
+        Err(failure) => section("history", t!("page-history"), vec![unread(failure)]),
+    });
 
     let reported = rows_of(&ui.live, &workload.name).await;
     let kept_data: Vec<KeptData> = reported.iter().filter_map(|row| KeptData::of(row)).collect();
     sections.extend(kept::show(&kept_data));
 
-    let note = volumes::note(&workload);
-    let mut about = vec![terms::of_workload(&workload, placement.as_ref())];
+    let note = whole.as_deref().map(volumes::note).unwrap_or_default();
+    let mut about = vec![match whole {
+        Ok(whole) => terms::of_workload(&whole, placement.as_ref()),
+        Err(reason) => reason,
+    }];
     about.extend((!note.is_empty()).then(|| Block::Text(note.trim().to_owned())));
     let local = reported
         .iter()

@@ -73,8 +73,13 @@ pub async fn preview<'a>(
     }
 
     let may_start_empty = accepted.contains(&Loss::EmptyVolumes);
-    let each: Vec<_> = (requested.workloads())
-        .map(|described| Applying::read(client, described, &how.secrets, may_start_empty))
+    let names: Vec<_> =
+        requested.workloads().map(|one| (Kind::Workload, one.workload.name.as_str())).collect();
+    let present = client.get_each(&names).await?;
+    let each: Vec<_> = (requested.workloads().zip(present))
+        .map(|(described, now)| {
+            Applying::read(client, described, now, &how.secrets, may_start_empty)
+        })
         .collect();
     let all: Vec<Applying> = futures::stream::iter(each).buffered(AT_ONCE).try_collect().await?;
 

@@ -1,6 +1,7 @@
 //! Finds objects that are meant for a cluster which does not exist. That is only a warning, because
 //! the same manifests may serve another federation, or a cluster that joins later.
 
+use verbund_agent_core::names;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_model::Document;
@@ -12,7 +13,9 @@ use crate::documents::document::{leftovers, manifests};
 
 /// Returns a warning for each name in `verbund.de/clusters` that no cluster has.
 pub(super) async fn unknown(client: &Client, workload: &Workload) -> Result<Vec<String>, Failure> {
-    let mut objects: Vec<_> = workload.spec.manifests.iter().map(Document::to_value).collect();
+    let naming =
+        workload.spec.manifests.iter().filter(|one| one.as_str().contains(names::CLUSTERS));
+    let mut objects: Vec<_> = naming.map(Document::to_value).collect();
     objects.retain(|object| manifests::clusters(object).next().is_some());
     if objects.is_empty() {
         return Ok(Vec::new());

@@ -51,6 +51,9 @@ impl Renew {
     /// Removes the renewed keys from the places whose earlier values stay.
     pub(super) fn exempt(&self, workload: &Workload, volatile: &mut [Volatile]) {
         for (manifest, volatile) in workload.spec.manifests.iter().zip(volatile) {
+            if volatile.is_empty() {
+                continue;
+            }
             let object = manifest.to_value();
             volatile.retain(|pointer, _| {
                 !secret_key(&object, pointer)
@@ -115,6 +118,9 @@ impl<'a> Generated<'a> {
         let mut all = Self { workload: name.as_str(), keys: Vec::new(), outside: Vec::new() };
 
         for (manifest, places) in spec.manifests.iter().zip(&described.volatile) {
+            if places.is_empty() {
+                continue;
+            }
             let object = manifest.to_value();
             for (pointer, other) in places {
                 let text =

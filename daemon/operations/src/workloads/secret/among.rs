@@ -75,9 +75,14 @@ pub fn part(described: &Described, plain: bool) -> Parted {
     all
 }
 
+/// Returns false if a manifest is certainly not a Secret. Does not parse it.
+pub(crate) fn may_be_secret(manifest: &Document) -> bool {
+    manifest.as_str().contains(r#""Secret""#)
+}
+
 /// Returns the name and the content of a Secret, if it has values.
 fn secret(manifest: &Document) -> Option<(String, Value)> {
-    let mut body = manifest.to_value();
+    let mut body = may_be_secret(manifest).then(|| manifest.to_value())?;
     let name = body["metadata"]["name"].as_str()?.to_owned();
     let key = ObjectKey::new(body["apiVersion"].as_str()?, body["kind"].as_str()?, None, &name);
     in_data(&key.kind, &mut body);

@@ -159,9 +159,7 @@ impl Facts {
         const MOST: usize = 50;
 
         let wanted = workloads.iter().filter(|workload| workload.data.is_some()).take(MOST);
-        let reads: Vec<_> = wanted
-            .map(|one| lists.named_stale::<Workload>(Kind::Workload, one.name.as_str()))
-            .collect();
+        let reads: Vec<_> = wanted.map(|one| lists.whole_workload(one.name.as_str())).collect();
         for workload in futures::future::try_join_all(reads).await?.into_iter().flatten() {
             self.documents.insert(workload.name.clone(), workload);
         }
@@ -240,9 +238,10 @@ impl Details {
         workload: Workload,
         report: Result<Report, String>,
     ) -> Result<Self, Failure> {
+        let selector = format!("spec.workload={}", workload.name);
         let is_own = |one: &&Arc<Resource>| one.spec["workload"] == workload.name.as_str();
         let secrets = if workload.spec.sealed().next().is_some() {
-            lists.all(Kind::Secret).await?
+            lists.matching(Kind::Secret, &selector).await?
         } else {
             Vec::new()
         };
@@ -252,7 +251,7 @@ impl Details {
             .map(|one| from_resource(one))
             .collect::<Result<_, _>>()?;
 
-        let changes = lists.all(Kind::Change).await?;
+        let changes = lists.matching(Kind::Change, &selector).await?;
         let is_drill = |one: &&Arc<Resource>| {
             one.spec["description"].as_str().is_some_and(verbund_texts::is_drill)
         };

@@ -16,13 +16,9 @@ pub async fn unfit_standbys(
     workloads: impl IntoIterator<Item = WorkloadName>,
 ) -> Vec<String> {
     const CHECKED: usize = 20;
-    let mut all = Vec::new();
-    for workload in workloads.into_iter().take(CHECKED) {
-        all.extend(
-            client.why(&workload).await.ok().and_then(|report| unfit_standby(&report.value)),
-        );
-    }
-    all
+    let workloads: Vec<WorkloadName> = workloads.into_iter().take(CHECKED).collect();
+    let reports = futures::future::join_all(workloads.iter().map(|one| client.why(one))).await;
+    reports.iter().flatten().filter_map(|report| unfit_standby(&report.value)).collect()
 }
 
 fn unfit_standby(report: &Report) -> Option<String> {

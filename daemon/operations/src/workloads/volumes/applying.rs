@@ -1,9 +1,9 @@
 //! What applying a workload means for its volumes.
 
-use verbund_client::Client;
 use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
 use verbund_model::resource::{Placement, Workload};
-use verbund_model::view::Kind;
+use verbund_model::view::Resource;
 use verbund_model::{ClusterName, Hash};
 
 use super::existing::{Existing, Unchecked};
@@ -11,11 +11,10 @@ use super::kept::Kept;
 use super::leaving::{self, Leaving};
 use super::moving::{MissingVolumes, Moving, last_running};
 use super::staying;
-use crate::cache::lists::Lists as _;
 use crate::documents::document::Described;
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::placing;
-use crate::workloads::prepare::{Ready, ready};
+use crate::workloads::prepare::{Ready, ready_from};
 
 #[derive(Debug, Default)]
 pub struct Applying {
@@ -34,14 +33,15 @@ impl Applying {
     pub(crate) async fn read(
         client: &Client,
         described: &Described,
+        present: Option<Resource>,
         secrets: &SecretsAmong,
         may_start_empty: bool,
     ) -> Result<Self, Failure> {
         let workload = &described.workload;
-        match client.named::<Workload>(Kind::Workload, workload.name.as_str()).await? {
-            Some(now) if *now == *workload => Ok(Self::default()),
+        match present.as_ref().map(from_resource::<Workload>).transpose()? {
+            Some(now) if now == *workload => Ok(Self::default()),
             Some(_) => {
-                let ready = ready(client, described, secrets).await?;
+                let ready = ready_from(client, described, secrets, present.as_ref()).await?;
                 Self::of_update(client, &ready, may_start_empty).await
             }
             None if may_start_empty => Ok(Self::default()),
@@ -50,7 +50,7 @@ impl Applying {
                 if kept.is_empty() {
                     return Ok(Self { notes: texts(&kept.unchecked), ..Self::default() });
                 }
-                let planned = ready(client, described, secrets).await?.planned();
+                let planned = ready_from(client, described, secrets, None).await?.planned();
                 let after = client.plan(&planned).await?.value.plan.placement;
                 Ok(Self::of_return(client, kept, workload, &after).await)
             }
