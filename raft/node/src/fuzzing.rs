@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::io;
 
 use bytes::Bytes;
-use openraft::raft::{StreamAppendError, TransferLeaderRequest, VoteRequest, VoteResponse};
+use openraft::raft::{AppendError, TransferLeaderRequest, VoteRequest, VoteResponse};
 use prost::Message;
 use tonic::{Code, Status};
 use verbund_machine::State;
@@ -50,8 +50,8 @@ pub fn raft_messages() -> Vec<PeerMessage> {
     let (vote, last) = (Vote::new_committed(3, 1), codec::log_id(3, 1, 7));
     let replies = [
         Ok(Some(last)),
-        Err(StreamAppendError::Conflict(last)),
-        Err(StreamAppendError::HigherVote(vote)),
+        Err(AppendError::Conflict { log_id: last, hint: None }),
+        Err(AppendError::HigherVote(vote)),
     ];
 
     vec![
