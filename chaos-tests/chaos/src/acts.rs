@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::time::timeout;
-use verbund_api::Status;
 use verbund_kit::api::{ApiEndpoint, Watch, log_in};
 use verbund_kit::placements::Placed;
 use verbund_testbed::run;
 use verbund_tls::LiveIdentity;
 
 use crate::desk::{COORDINATOR, OWNER};
+use crate::machine::API;
 use crate::schedule::{Act, SiteNumber};
 use crate::shop::Shop;
 use crate::world::{World, organisation};
@@ -39,6 +39,8 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
         Act::Uncordon(site) => as_operator(site, format!("cluster uncordon s{site}-1")),
         Act::Move(site) => move_to(world, site),
         Act::RotateCa(site) => rotate_ca(world, site),
+        Act::RotateRoot(site) => rotate_root(world, site),
+        Act::Readdress(site) => readdress(world, site),
         Act::Join => {
             let site = world.sites.len() + 1;
             world.join(site)?;
@@ -115,6 +117,44 @@ fn rotate_ca(world: &World, site: SiteNumber) -> Result<()> {
     ["activate", "taint", "revoke --yes"].into_iter().try_for_each(|name| step(name).map(drop))
 }
 
+fn rotate_root(world: &World, site: SiteNumber) -> Result<()> {
+    let (desk, operator, at) = (&world.desk, organisation(site), world.first_node(site)?);
+    let file = desk.path(&format!("s{site}.root.json"));
+    let line = |step: &str| format!("keys rotate root {step} --data-dir {}", at.data().display());
+
+    // Exit code 8 means that the coordinators must approve.
+    let prepare = line(&format!("prepare --out {file} -o json"));
+    let prepared = desk.insist_on(&[8], &operator, at, &prepare)?.json();
+    let pin = prepared["pin"].as_str().context("the new root has no pin")?;
+    desk.insist(
+        COORDINATOR,
+        at,
+        &format!("federation replace-root {file} --fingerprint {pin} --yes"),
+    )?;
+    std::fs::remove_file(file)?;
+
+    rotate_ca(world, site)?;
+    desk.insist(&operator, at, &line("drop --yes")).map(drop)
+}
+
+/// Moves each node of a site to a new address. The federation knows both during the restart,
+/// because the quorum may need this node.
+fn readdress(world: &mut World, site: SiteNumber) -> Result<()> {
+    for at in world.nodes_of(site) {
+        let node = world.node_id(&world.machines[at])?;
+        let (desk, machine) = (&world.desk, &mut world.machines[at]);
+        let [old, new] = machine.readdress(&desk.cli)?;
+        let update =
+            format!("update node {node} --address {new} --address api={}", machine.address(API));
+
+        desk.insist(&organisation(site), machine, &format!("{update} --address {old}"))?;
+        machine.terminate()?;
+        machine.start(&desk.cli)?;
+        desk.insist(&organisation(site), machine, &update)?;
+    }
+    Ok(())
+}
+
 fn leave(world: &mut World, site: SiteNumber) -> Result<()> {
     let line = format!(
         "leave site s{site} --yes --out {}",
@@ -180,9 +220,7 @@ fn forget_site(world: &mut World, site: SiteNumber) -> Result<()> {
 fn replace_node(world: &mut World, site: SiteNumber) -> Result<()> {
     let at = world.nodes_of(site)[0];
     let via = world.positions(|machine| machine.site != site)[0];
-    let status: Status =
-        serde_json::from_value(world.get(&mut world.connect(&world.machines[at])?, "/v1/status")?)?;
-    let node = status.node.context("the node has no id")?;
+    let node = world.node_id(&world.machines[at])?;
 
     let old = world.machines[at].lose_data()?;
     world.desk.insist(COORDINATOR, &world.machines[via], &format!("node replace {node} --yes"))?;

@@ -2,4 +2,5 @@
 
 pub mod claims;
 pub mod healing;
+pub mod majority;
 pub mod safety;

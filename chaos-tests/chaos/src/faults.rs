@@ -11,10 +11,11 @@ use verbund_kit::author::now;
 use verbund_model::resource::Millis;
 use verbund_testbed::{Signal, Space, run, until_blocking};
 
+use crate::check::majority;
 use crate::machine::Machine;
 use crate::machine::shim::Field;
 use crate::schedule::{Fault, Moment, SiteNumber, Target};
-use crate::world::{Outage, World};
+use crate::world::{Outage, World, organisation};
 
 /// How long a fault may take to happen. The longest waits for the end of a lease.
 const HAPPEN: Duration = Duration::from_secs(45);
@@ -22,13 +23,15 @@ const HAPPEN: Duration = Duration::from_secs(45);
 const STARVED: u32 = 1;
 /// The age of an old copy of a disk. Nodes exchange what they have signed once a second.
 const OLD: Duration = Duration::from_secs(4);
+/// Time for the nodes to report their clocks to each other.
+const CLOCKS_SPREAD: Duration = Duration::from_secs(3);
 /// The number of packets with which a link is tested.
 const PROBES: usize = 200;
 
 /// A planned fault did not happen, so the run proves nothing.
 #[derive(Debug, thiserror::Error)]
 #[error("void: {0}")]
-pub struct Void(String);
+pub struct Void(pub String);
 
 /// The faults since the last repair. Nodes are positions in [`World::machines`].
 #[derive(Default)]
@@ -69,6 +72,7 @@ impl Faults {
             Fault::Clock(target, seconds) => {
                 shim(self.take(world, target)?, Field::ShiftSeconds, seconds, Field::Shifted)?
             }
+            Fault::Clocks(seconds) => self.shift_clocks(world, seconds)?,
             Fault::FailingDisk(target) => fail_fsync(self.take(world, target)?)?,
             Fault::FullDisk(target) => self.fill_disk(world, target)?,
             Fault::OldDisk(target) => self.start_on_old_disk(world, target)?,
@@ -79,8 +83,16 @@ impl Faults {
             Fault::CutAgent(site) => cut_agent(world, site)?,
             Fault::LoseSite(site) => {
                 world.site(site)?.agent.kill()?;
-                self.power_off(world, world.nodes_of(site))?;
+                let all = 0..world.machines.len();
+                let nodes = all.filter(|at| world.machines[*at].site == site).collect();
+                self.power_off(world, nodes)?;
             }
+            Fault::KillVoter(site) => {
+                let at = voter_of(world, site)?;
+                self.hit.insert(at);
+                world.machines[at].kill()?;
+            }
+            Fault::Away(site) => self.go_away(world, site)?,
             Fault::LoseQuorum => self.kill_majority(world)?,
             Fault::Blackout => self.power_off(world, world.positions(|_| true))?,
             Fault::Ambush(moment, site) => self.ambush(world, moment, site)?,
@@ -119,6 +131,21 @@ impl Faults {
         Ok(())
     }
 
+    /// Starts the nodes and the agent of one site, and repairs nothing else.
+    pub fn start_site(&self, world: &mut World, site: SiteNumber) -> Result<()> {
+        self.expect_no_crash(world)?;
+
+        end_outages(world.record.dead_sites.iter_mut().filter(|dead| dead.site == site));
+        for at in world.nodes_of(site) {
+            world.machines[at].start(&world.desk.cli)?;
+        }
+
+        let cli = world.desk.cli.clone();
+        world.site(site)?.agent.revive(&cli)?;
+        end_outages(world.record.paused_agents.iter_mut().filter(|paused| paused.site == site));
+        Ok(())
+    }
+
     /// Starts the daemons that faults have ended. Fails if a daemon or an agent has ended without a
     /// reason.
     pub fn revive(&mut self, world: &mut World) -> Result<()> {
@@ -134,7 +161,7 @@ impl Faults {
         Ok(())
     }
 
-    fn expect_no_crash(&self, world: &mut World) -> Result<()> {
+    pub fn expect_no_crash(&self, world: &mut World) -> Result<()> {
         for at in world.positions(|_| true).into_iter().filter(|at| !self.may_end.contains(at)) {
             world.machines[at].expect_no_crash()?;
         }
@@ -208,6 +235,30 @@ impl Faults {
 
         let there = &world.machines[others[0]].space;
         if out > 0 { expect_loss(here, there) } else { expect_loss(there, here) }
+    }
+
+    fn shift_clocks(&mut self, world: &World, seconds: i64) -> Result<()> {
+        for at in world.positions(Machine::runs) {
+            self.hit.insert(at);
+            shim(&world.machines[at], Field::ShiftSeconds, seconds, Field::Shifted)?;
+        }
+        std::thread::sleep(CLOCKS_SPREAD);
+
+        // The federation may refuse this write.
+        let at = world.any_node()?;
+        majority::try_write(world, at, &at.shim.loading()).map(drop)
+    }
+
+    fn go_away(&mut self, world: &mut World, site: SiteNumber) -> Result<()> {
+        voter_of(world, site)?;
+
+        for machine in world.nodes().filter(|machine| machine.site == site) {
+            let line = format!("node away {} --for 10m --yes", world.node_id(machine)?);
+            world.desk.insist(&organisation(site), machine, &line)?;
+        }
+
+        self.hit.extend(world.nodes_of(site));
+        world.nodes_of(site).into_iter().try_for_each(|at| world.machines[at].terminate())
     }
 
     fn fill_disk(&mut self, world: &World, target: Target) -> Result<()> {
@@ -336,6 +387,14 @@ fn happen<T>(what: &str, proof: impl FnMut() -> Result<T>) -> Result<T> {
     Ok(until_blocking(what, HAPPEN, proof).map_err(|error| Void(format!("{error:#}")))?)
 }
 
+/// Returns the position of the node that votes for a site. Without one, the run is void.
+fn voter_of(world: &World, site: SiteNumber) -> Result<usize> {
+    happen(&format!("a voter at s{site}"), || {
+        let votes = |at: &usize| world.reports(&world.machines[*at], "raft_voter");
+        world.nodes_of(site).into_iter().find(votes).context("no node votes")
+    })
+}
+
 /// Sets a fault in the shim, and waits for its first effect.
 fn shim(machine: &Machine, setting: Field, value: i64, count: Field) -> Result<()> {
     machine.shim.set(setting, value)?;
@@ -411,7 +470,7 @@ fn note_dead_sites(world: &mut World) {
     }));
 }
 
-fn end_outages(outages: &mut [Outage]) {
+fn end_outages<'a>(outages: impl IntoIterator<Item = &'a mut Outage>) {
     for outage in outages {
         outage.until = outage.until.min(now());
     }

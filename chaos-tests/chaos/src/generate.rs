@@ -1,6 +1,8 @@
 //! Makes a schedule from a seed. Each seed uses only some kinds of faults and acts, so that the
 //! same kinds meet more often.
 
+pub mod majority;
+
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use rand::{RngExt as _, SeedableRng as _};

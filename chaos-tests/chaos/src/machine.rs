@@ -17,7 +17,8 @@ use crate::schedule::SiteNumber;
 use disk::Disk;
 use shim::Shim;
 
-pub const PEERS: u16 = 7100;
+/// The first port for peers. Each new address of a node has the next lower one.
+const PEERS: u16 = 7100;
 pub const API: u16 = 7101;
 /// With this validity, nodes measure every second, and renew their evidence every 24 s.
 pub const EVIDENCE_SECONDS: u64 = 168;
@@ -36,6 +37,7 @@ pub struct Machine {
     pub shim: Shim,
     /// False once the node is no longer a member.
     pub member: bool,
+    peer_port: u16,
     daemon: Option<Process>,
 }
 
@@ -44,19 +46,34 @@ impl Machine {
     pub fn new(site: SiteNumber, space: Space, library: &Path, cli: &UserCli) -> Result<Self> {
         let disk = Disk::create(space.directory())?;
         let shim = Shim::create(space.directory(), library)?;
-        let machine = Self { site, space, disk, shim, member: true, daemon: None };
+        let machine =
+            Self { site, space, disk, shim, member: true, peer_port: PEERS, daemon: None };
 
+        machine.configure(cli)?;
+        Ok(machine)
+    }
+
+    /// Configures a new address for peers, for the next start. Returns the old and the new one.
+    pub fn readdress(&mut self, cli: &UserCli) -> Result<[SocketAddr; 2]> {
+        let old = self.address(self.peer_port);
+        self.peer_port -= 1;
+
+        self.configure(cli)?;
+        Ok([old, self.address(self.peer_port)])
+    }
+
+    fn configure(&self, cli: &UserCli) -> Result<()> {
+        let site = self.site;
         let [peers, api, metrics, agents, names] =
-            [PEERS, API, METRICS, AGENTS, NAMES].map(|port| machine.address(port));
+            [self.peer_port, API, METRICS, AGENTS, NAMES].map(|port| self.address(port));
         let config = format!(
             "dataDir: {}\nsite: s{site}\npassphraseSource: file:{}\nlowDiskBytes: 64MiB\nrules: {{validSeconds: {EVIDENCE_SECONDS}}}\n\
              listen: {{peers: ['{peers}'], admin: ['{api}'], metrics: ['{metrics}'], agents: ['{agents}'], names: ['{names}']}}\n\
              advertise: ['{peers}', 'api={api}']\n",
-            machine.data().display(),
+            self.data().display(),
             cli.passphrase_file().display(),
         );
-        fs::write(machine.config(), config)?;
-        Ok(machine)
+        Ok(fs::write(self.config(), config)?)
     }
 
     pub fn name(&self) -> &str {

@@ -40,11 +40,13 @@ use schedule::Schedule;
 
 /// How often a schedule is tried before it counts as void.
 const TRIES: usize = 2;
+/// The prefix of the seeds that leave only a majority of the voters.
+const MAJORITY: &str = "majority-";
 
 /// Runs federations under random faults, and checks that they stay safe and heal. Needs root.
 #[derive(Parser)]
 struct Options {
-    /// Seeds, or files with schedules.
+    /// Seeds such as 7 or majority-7, or files with schedules.
     #[arg(required_unless_present = "minutes")]
     runs: Vec<String>,
     /// Also run new seeds until this time is over.
@@ -83,8 +85,8 @@ fn main() -> Result<ExitCode> {
     let (runtime, start) = (Runtime::new()?, Instant::now());
     interrupt::listen(&runtime)?;
     let time = Duration::from_secs(60 * options.minutes.unwrap_or(0));
-    let new_seeds =
-        std::iter::from_fn(|| (start.elapsed() < time).then(|| rand::random::<u32>().to_string()));
+    let prefixes = [MAJORITY, ""].into_iter().cycle().take_while(|_| start.elapsed() < time);
+    let new_seeds = prefixes.map(|prefix| format!("{prefix}{}", rand::random::<u32>()));
 
     let mut summary = Summary::default();
     for name in options.runs.iter().cloned().chain(new_seeds) {
@@ -109,6 +111,9 @@ fn main() -> Result<ExitCode> {
 fn read(name: &str) -> Result<Schedule> {
     if let Ok(seed) = name.parse() {
         return Ok(generate::schedule(seed));
+    }
+    if let Some(Ok(seed)) = name.strip_prefix(MAJORITY).map(str::parse) {
+        return Ok(generate::majority::schedule(seed));
     }
 
     let text = fs::read_to_string(name)
@@ -175,5 +180,6 @@ impl Summary {
             "  acknowledged writes: {}\n  claims: {}\n  longest time to heal: {:.1?}",
             counts.acknowledged, counts.claims, counts.longest_healing
         );
+        println!("  longest time until a majority wrote: {:.1?}", counts.longest_stall);
     }
 }

@@ -10,7 +10,7 @@ use tokio::runtime::Handle;
 use verbund_kit::Serving;
 use verbund_kit::serving::Span;
 
-use crate::check::{claims, healing, safety};
+use crate::check::{claims, healing, majority, safety};
 use crate::desk::CUSTOMER;
 use crate::faults::{Faults, Void};
 use crate::owners::{Owners, PREFIX, Task};
@@ -30,6 +30,8 @@ pub struct Counts {
     pub acknowledged: usize,
     pub claims: usize,
     pub longest_healing: Duration,
+    /// The longest time that a step `writes` has waited.
+    pub longest_stall: Duration,
 }
 
 impl Counts {
@@ -40,6 +42,7 @@ impl Counts {
         self.acknowledged += other.acknowledged;
         self.claims += other.claims;
         self.longest_healing = self.longest_healing.max(other.longest_healing);
+        self.longest_stall = self.longest_stall.max(other.longest_stall);
     }
 }
 
@@ -89,8 +92,9 @@ pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Cou
 
 impl Run {
     fn steps(&mut self, steps: &[Step]) -> Result<()> {
-        for step in steps {
+        for (position, step) in steps.iter().enumerate() {
             crate::interrupt::check()?;
+            self.wake_owners(&steps[position..])?;
 
             let began = jiff::Timestamp::now();
             let remark = self
@@ -106,7 +110,6 @@ impl Run {
         if let Some(kind) = step.kind() {
             *self.counts.kinds.entry(kind).or_default() += 1;
         }
-        self.wake_owners(step)?;
 
         let mut remark = String::new();
         match step {
@@ -116,23 +119,31 @@ impl Run {
             Step::Act(act) => crate::acts::carry_out(&mut self.world, act)?,
             Step::Blip(fault) => remark = self.blip(fault)?,
             Step::Heal => remark = format!("after {:.1?}", self.heal()?),
+            Step::Start(site) => self.faults.start_site(&mut self.world, site)?,
+            Step::Writes => {
+                let took = majority::wait(&mut self.world, &self.faults, self.calm_since)?;
+                self.counts.longest_stall = self.counts.longest_stall.max(took);
+                remark = format!("after {took:.1?}");
+            }
         }
 
-        if !matches!(step, Step::Wait(_)) {
+        if !matches!(step, Step::Wait(_) | Step::Writes) {
             self.calm_since = Instant::now();
         }
         Ok(remark)
     }
 
-    /// Lets the owners act during a step, unless it needs a calm federation, or would wait until
-    /// they move their workloads.
-    fn wake_owners(&self, step: Step) -> Result<()> {
+    /// Lets the owners act during the first of these steps, unless it needs a calm federation, or
+    /// an act before the next healing would wait until they move their workloads.
+    fn wake_owners(&self, steps: &[Step]) -> Result<()> {
         use Act::{Drain, Exclude, Leave, Suspend};
 
-        if !matches!(
-            step,
-            Step::Heal | Step::Blip(_) | Step::Act(Drain(_) | Exclude(_) | Leave(_) | Suspend(_))
-        ) {
+        let is_calm = |step: &Step| matches!(step, Step::Heal | Step::Blip(_));
+        let waits =
+            |step: &Step| matches!(step, Step::Act(Drain(_) | Exclude(_) | Leave(_) | Suspend(_)));
+        let until_calm = steps.split(is_calm).next().unwrap_or_default();
+
+        if !until_calm.is_empty() && !until_calm.iter().any(waits) {
             let World { desk, shop, .. } = &self.world;
             let customer = shop.as_ref().map(|_| desk.context(CUSTOMER, self.world.first_node(1)?));
             self.owners.set(Task::Act { customer: customer.transpose()? });

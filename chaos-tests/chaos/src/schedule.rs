@@ -44,6 +44,11 @@ pub enum Step {
     /// A fault of 6 s in a healed federation, which must not move or stop anything, or open an
     /// incident.
     Blip(Fault),
+    /// Starts the nodes and the agent of one site again. The faults of other sites last.
+    Start(SiteNumber),
+    /// Repairs nothing, and waits until a user has written at each running node, and the voters
+    /// are in place (I21).
+    Writes,
 }
 
 /// The node that a fault hits. If another fault has hit it since the last repair, the next node
@@ -86,10 +91,17 @@ pub enum Fault {
     Starve(Target),
     /// The node's clock jumps by this many seconds.
     Clock(Target, i64),
+    /// The clocks of all nodes jump by this many seconds, and a user with the same clock tries to
+    /// write.
+    Clocks(i64),
+    /// Kills the node that votes for a site.
+    KillVoter(SiteNumber),
+    /// Announces the absence of a site's nodes, and stops them. The site keeps its vote.
+    Away(SiteNumber),
     KillAgent(SiteNumber),
     PauseAgent(SiteNumber),
     CutAgent(SiteNumber),
-    /// Nodes and agent of a site lose power.
+    /// Nodes and agent of a site lose power. It may be a former member.
     LoseSite(SiteNumber),
     /// Kills a majority of the voters.
     LoseQuorum,
@@ -125,6 +137,10 @@ pub enum Act {
     /// Moves an exclusive workload to the site's cluster.
     Move(SiteNumber),
     RotateCa(SiteNumber),
+    /// Replaces the site's root, and its CA.
+    RotateRoot(SiteNumber),
+    /// The site's nodes restart with new addresses for their peers.
+    Readdress(SiteNumber),
     /// Sets the time after which a site has returned, in milliseconds.
     Timings(u32),
     /// A node of the site loses its disk, and is replaced.
@@ -148,7 +164,9 @@ impl Step {
             Self::Fault(fault) => serde_json::to_value(fault).ok()?,
             Self::Act(act) => serde_json::to_value(act).ok()?,
             Self::Blip(_) => "blip".into(),
-            Self::Wait(_) | Self::Repair | Self::Heal => return None,
+            Self::Wait(_) | Self::Repair | Self::Heal | Self::Start(_) | Self::Writes => {
+                return None;
+            }
         };
 
         value.as_str().map(str::to_owned).or_else(|| value.as_object()?.keys().next().cloned())

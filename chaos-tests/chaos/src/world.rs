@@ -10,10 +10,12 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use serde_json::Value;
 use tokio::runtime::Handle;
+use verbund_api::Status;
 use verbund_kit::api::Connection;
 use verbund_kit::{Author, Cluster, metrics};
+use verbund_model::NodeId;
 use verbund_model::resource::Millis;
-use verbund_testbed::{Space, Testbed};
+use verbund_testbed::{Space, Testbed, WAIT_TIMEOUT, until_blocking};
 
 use crate::desk::Desk;
 use crate::load::{self, History, Load, TRY};
@@ -136,6 +138,26 @@ impl World {
     pub fn get(&self, connection: &mut Connection, path: &str) -> Result<Value> {
         self.runtime
             .block_on(async { tokio::time::timeout(TRY, connection.get_json(path)).await })?
+    }
+
+    pub fn status(&self, at: &Machine) -> Result<Status> {
+        Ok(serde_json::from_value(self.get(&mut self.connect(at)?, "/v1/status")?)?)
+    }
+
+    /// Returns the id of a running node. Waits until it answers.
+    pub fn node_id(&self, of: &Machine) -> Result<NodeId> {
+        until_blocking(&format!("the id of {}", of.name()), WAIT_TIMEOUT, || {
+            self.status(of)?.node.context("the node has no id")
+        })
+    }
+
+    /// Returns how many nodes should vote.
+    pub fn seats(&self) -> u32 {
+        match self.members().count() {
+            0..=2 => 1,
+            3 | 4 => 3,
+            _ => 5,
+        }
     }
 
     /// Starts the clients of the current federation generation.

@@ -131,6 +131,10 @@ impl Federation {
             | Fault::OldDisk(_)
             | Fault::Clock(..)
             | Fault::SlowDisk(..) => return Ok(None),
+
+            Fault::Clocks(_) | Fault::KillVoter(_) | Fault::Away(_) => {
+                anyhow::bail!("only make chaos has the fault {fault:?}")
+            }
         }))
     }
 

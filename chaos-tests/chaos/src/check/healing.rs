@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::Value;
-use verbund_api::Status;
 use verbund_kit::Serving;
 use verbund_kit::placements::Placed;
 use verbund_model::resource::CopyRole;
@@ -150,16 +149,11 @@ fn leases(world: &World, first: &mut Option<Vec<(String, Instant)>>) -> Result<(
 
 /// Every node has a leader and no alarm, as many nodes vote as may, and no member counts as lost.
 fn nodes(world: &World) -> Result<()> {
-    let voters = match world.members().count() {
-        0..=2 => 1,
-        3 | 4 => 3,
-        _ => 5,
-    };
+    let voters = world.seats();
 
     for machine in world.nodes() {
         let name = machine.name();
-        let status: Status =
-            serde_json::from_value(world.get(&mut world.connect(machine)?, "/v1/status")?)?;
+        let status = world.status(machine)?;
         let quorum = status.quorum;
         ensure!(
             quorum.held && quorum.voters == voters && quorum.reachable == voters,

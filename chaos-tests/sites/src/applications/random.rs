@@ -47,7 +47,7 @@ impl Trial<'_> {
                 Step::Wait(millis) => self.watch(Duration::from_millis(millis)).await?,
                 Step::Repair => self.workload.repair().await?,
                 Step::Heal => (roles, is_calm) = (self.heal().await?, true),
-                Step::Act(_) | Step::Blip(_) => {}
+                Step::Act(_) | Step::Blip(_) | Step::Start(_) | Step::Writes => {}
             }
         }
 

@@ -86,7 +86,7 @@ impl Trial {
                     .await?;
                     println!("  moving to {to}");
                 }
-                Step::Act(_) | Step::Blip(_) => {}
+                Step::Act(_) | Step::Blip(_) | Step::Start(_) | Step::Writes => {}
             }
         }
         Ok(())
