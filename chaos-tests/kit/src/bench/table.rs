@@ -31,6 +31,7 @@ pub struct Row {
 #[serde(rename_all = "camelCase")]
 pub enum Goal {
     RatioAtLeast(f64),
+    AtLeast(f64),
     Below(f64),
 }
 
@@ -38,6 +39,7 @@ impl Goal {
     fn met(self, ours: Option<f64>, ratio: Option<f64>) -> bool {
         match self {
             Self::RatioAtLeast(least) => ratio.is_some_and(|ratio| ratio >= least),
+            Self::AtLeast(least) => ours.is_some_and(|ours| ours >= least),
             Self::Below(limit) => ours.is_some_and(|ours| ours < limit),
         }
     }
@@ -47,6 +49,7 @@ impl std::fmt::Display for Goal {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::RatioAtLeast(least) => write!(f, "≥ {least}×"),
+            Self::AtLeast(least) => write!(f, "≥ {least}"),
             Self::Below(limit) => write!(f, "< {limit}"),
         }
     }

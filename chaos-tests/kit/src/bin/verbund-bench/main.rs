@@ -5,6 +5,7 @@ mod comparison;
 mod exclusion;
 mod failover;
 mod page;
+mod scale;
 mod state;
 
 use std::path::Path;
@@ -28,6 +29,7 @@ enum Benchmark {
     Etcd(comparison::Options),
     Failover(failover::Options),
     Exclusion(exclusion::Options),
+    Scale(scale::Options),
     Page(page::Options),
     State(state::Options),
 }
@@ -39,6 +41,7 @@ async fn main() -> ExitCode {
         Benchmark::Etcd(_) => "verbund-bench",
         Benchmark::Failover(_) => "verbund-bench-failover",
         Benchmark::Exclusion(_) => "verbund-bench-exclusion",
+        Benchmark::Scale(_) => "verbund-bench-scale",
         Benchmark::Page(_) => "verbund-bench-page",
         Benchmark::State(_) => "verbund-bench-state",
     };
@@ -47,6 +50,7 @@ async fn main() -> ExitCode {
         Benchmark::Etcd(options) => comparison::measure(options, directory).await,
         Benchmark::Failover(options) => failover::measure(options, directory).await,
         Benchmark::Exclusion(options) => exclusion::measure(options, directory).await,
+        Benchmark::Scale(options) => scale::measure(options, directory).await,
         Benchmark::Page(options) => page::measure(options, directory).await,
         Benchmark::State(options) => state::measure(options, directory).await,
     };
