@@ -28,10 +28,10 @@ Test
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
   make chaos-application
                         run them against a real application and its files (root); SEEDS=1,2 APP=dovecot|mediawiki
-  make soak             run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos
+  make soak             run more schedules of make chaos, new seeds for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos
 
 Measure
-  make bench            measure the planner, and compare with etcd; WHAT=failover|exclusion|page|state runs another benchmark
+  make bench            measure the planner, and compare with etcd; WHAT=scale|history|failover|... runs another benchmark
   make screenshots      save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT or MANUAL=1 selects
 
 Build and release
@@ -88,6 +88,8 @@ short_packages = PARTS=image
 define bench_choices
 Choose one with make bench WHAT=...
   etcd       the planner, and a comparison with etcd (default)
+  scale      apply, idle cost, status and the loss of a site, with SITES=20, WORKLOADS=2000 and a tenth of them; CLUSTERS=1 KIB=20 IDLE=300
+  history    joining, a short backup and its restore, with a short history and with ten times as much
   failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
   exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10; SITES=5 takes 4 minutes
   page       each page of verbund ui and of a portal, with 1,000 workloads on 100 clusters, and 20,000 orders
@@ -95,7 +97,7 @@ Choose one with make bench WHAT=...
   files      CPU time and bytes of the passes that copy a volume, beside plain rsync; FILES='10000 100000' SIZE=1000
   rules      CPU time and memory of an agent that measures PODS=1000,10000 against the default rules, beside kubectl (root)
 endef
-bench_names = etcd failover exclusion page state files rules
+bench_names = etcd scale history failover exclusion page state files rules
 
 .PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(e2e_names:%=e2e-%) $(bench_names:%=bench-%)
 
@@ -314,8 +316,8 @@ test-packages: $(call full,kubernetes helm)
 	$(build) --bin verbund-e2e --bin verbund-files $(if $(VERBUND),,--bin verbund)
 	@VERBUND=$(or $(VERBUND),$(debug)/verbund) VERBUND_FILES=$(debug)/verbund-files .ci/packages $(PARTS)
 
-# The saved schedules and the fixed seeds must take less than 8 minutes.
-chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
+# The saved schedules and the fixed seed must take at most 10 minutes. make soak runs those in schedules/soak.
+chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 6
 chaos_packages = nftables iproute2 mount util-linux e2fsprogs xfsprogs bind9-dnsutils
 
 chaos:
@@ -372,6 +374,16 @@ bench-files:
 bench-rules: dist kubernetes
 	$(with_e2e)
 	VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(e2e) rules --only cost $(if $(PODS),--pods $(PODS))
+
+bench-scale: WORKLOADS ?= 2000
+bench-scale: dist
+	$(build) --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(debug)/verbund-bench scale --workloads $$((($(WORKLOADS) + 9) / 10)),$(WORKLOADS) \
+	  $(SITES:%=--sites %) $(CLUSTERS:%=--clusters %) $(KIB:%=--kib %) $(IDLE:%=--idle %)
+
+bench-history: dist
+	$(build) --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(debug)/verbund-bench history
 
 bench-page: dist
 	$(build) --bin verbund-bench
