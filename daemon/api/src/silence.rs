@@ -13,8 +13,9 @@ use verbund_model::{ClusterName, SiteName};
 
 use crate::status::{NodeStatus, SiteStatus, Status};
 
-/// A site is reachable if one of its nodes sent something within this time.
-pub const HEARD_MS: Millis = 2_000;
+/// A site is reachable if one of its nodes sent something within this time. Idle nodes without a
+/// vote call each other every two seconds.
+pub const HEARD_MS: Millis = 2_500;
 /// A node that has sent nothing for longer than this counts as unresponsive.
 pub const SILENT_MS: Millis = 10_000;
 /// Age at which an agent's report is too old. It is repeated or confirmed every five minutes.

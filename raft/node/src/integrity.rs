@@ -9,6 +9,7 @@ mod held_leases;
 mod known;
 mod leader_contact;
 mod member_catch_up;
+mod schedule;
 pub(crate) mod service;
 mod witness;
 
@@ -29,7 +30,7 @@ use crate::local::ring::{Ring, STEP};
 use crate::local::{HeadSigner, Local};
 use crate::peers::missed_members::last_change;
 use held_leases::HeldLeases;
-use known::{KnownHeads, LAG};
+use known::{KnownHeads, LAG, Selection};
 use witness::Witness;
 
 pub(crate) use exchange::Exchange;
@@ -46,6 +47,8 @@ const MULTIPLES: u64 = 8;
 const KEEP: u32 = 10;
 /// The number of latest exchanges from which a node's delay is calculated.
 const EXCHANGES: usize = 16;
+/// After this many exchanges without a message from a node, others are asked for its heads.
+const UNHEARD: u32 = 3;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeadSettings {
@@ -142,22 +145,20 @@ impl HeadTracker {
     /// Signs the newest head and those at the marks. Blocks on the disk and the key.
     fn sign_due(&self) {
         let Some(newest) = self.ring.newest() else { return };
+        let wanted = self.marks(newest.index);
+        let unsigned = wanted.iter().filter(|index| !self.known_heads().own.contains_key(index));
+        let due: Vec<Head> = unsigned.filter_map(|index| self.ring.at(*index)).collect();
+
         // Entries are applied before they are durable. If a node signed more than its log contains
         // after a power failure, it would be treated like one with an old disk.
-        if let Err(error) = self.log.flush() {
+        if !due.is_empty()
+            && let Err(error) = self.log.flush()
+        {
             tracing::debug!(%error, "log closed; not signing a log head");
             return;
         }
-
-        let wanted = self.marks(newest.index);
-        for index in wanted.iter().copied() {
-            if self.known_heads().own.contains_key(&index) {
-                continue;
-            }
-            let Some(signed) = self.ring.at(index).and_then(|head| self.sign(head)) else {
-                continue;
-            };
-            self.known_heads().own.insert(index, signed);
+        for signed in due.into_iter().filter_map(|head| self.sign(head)) {
+            self.known_heads().own.insert(signed.head.index, signed);
         }
 
         let mut known_heads = self.known_heads();
@@ -185,32 +186,30 @@ impl HeadTracker {
             .filter(|index| *index > 0)
     }
 
-    /// Returns a message with this node's heads. If it is the peer's turn, the message also
-    /// contains the heads of other nodes. In large federations, it contains this node's older heads
-    /// only then, too.
-    pub(crate) fn message(&self, turn: bool) -> proto::HeadsMessage {
+    /// Returns a request for a peer's new heads. If it is the peer's turn, it also asks for the
+    /// heads of those `others` that this node does not hear itself.
+    fn request(&self, peer: NodeId, turn: bool, others: &[NodeId]) -> proto::HeadsMessage {
         let mut known_heads = self.known_heads();
-        if known_heads.told.is_none() {
-            let newest = known_heads.own.keys().next_back().copied().unwrap_or(0);
-            let members = last_change(&self.local.published.state());
-            let outgoing = known_heads.outgoing(&self.marks(newest), members);
-            known_heads.told = Some(outgoing);
-        }
+        let is_unheard = |node: &NodeId| {
+            let heard = known_heads.heard.get(node);
+            heard.is_none_or(|(at, _)| at.elapsed() > UNHEARD * self.settings.interval)
+        };
+        let unheard = others.iter().filter(|node| turn && **node != peer && is_unheard(node));
+        let wanted =
+            [&peer].into_iter().chain(unheard).map(|node| known_heads.want(*node)).collect();
 
-        let few = known_heads.seen.nodes() <= exchange::RELAYS;
-        // It was set above.
-        let (own, relayed, members) =
-            known_heads.told.as_ref().map_or_else(Default::default, |told| {
-                let own = if turn || few { &told.own } else { &told.news };
-                let others = turn.then_some(&told.relayed).into_iter().flatten();
-                (
-                    own.clone(),
-                    told.proofs.iter().chain(others).cloned().collect::<Vec<Bytes>>(),
-                    told.members,
-                )
-            });
+        let heads = known_heads.for_request(peer, turn);
         drop(known_heads);
+        proto::HeadsMessage { wanted, ..self.message(heads) }
+    }
 
+    fn answer(&self, request: &proto::HeadsMessage) -> proto::HeadsMessage {
+        let heads = self.known_heads().for_answer(self.local.id, &request.wanted);
+        self.message(heads)
+    }
+
+    fn message(&self, Selection { own, relayed }: Selection) -> proto::HeadsMessage {
+        let members = last_change(&self.local.published.state());
         let [directives, receipts] =
             self.directive_store.digests().map(|digest| digest.0.to_vec().into());
         let clock = self.local.clock.now();
@@ -228,6 +227,9 @@ impl HeadTracker {
             hears_no_leader: self.local.published.age().unwrap_or_else(|| self.started.elapsed())
                 >= LAG,
             unheld: self.held_leases.report(),
+            wanted: Vec::new(),
+            asks: true,
+            may_skip: false,
         };
         #[cfg(feature = "tamper")]
         let message = self.tampered(message);
@@ -249,6 +251,7 @@ impl HeadTracker {
 
         let mut known_heads = self.known_heads();
         known_heads.heard.insert(from, (Instant::now(), message.members));
+        known_heads.asks.insert(from, message.asks);
         known_heads.leader_contact.note(from, message.hears_no_leader, Instant::now());
         if message.low_disk {
             let since = self.local.clock.now();

@@ -12,22 +12,15 @@ use verbund_model::NodeId;
 
 use super::HeadTracker;
 use super::known::LAG;
+use super::schedule::{Schedule, TURNS};
 use crate::consensus::raft::Raft;
 use crate::local::Local;
 use crate::local::alarm::Alarm;
 use crate::local::clock::MAX_AHEAD;
+use crate::local::proto::HeadsMessage;
 use crate::peers::Peers;
 use crate::peers::gate::Gate;
 use crate::peers::processes::Twice;
-
-/// The number of peers to which each exchange also sends the heads of other nodes. All peers get
-/// them in turn. Otherwise each node's traffic would grow with the square of the number of nodes.
-pub(super) const RELAYS: usize = 8;
-
-/// Returns true if it is the turn of the peer at `place` among `count`.
-const fn has_turn(turn: usize, place: usize, count: usize) -> bool {
-    (place + count - turn * RELAYS % count) % count < RELAYS
-}
 
 pub(crate) struct Exchange {
     pub(crate) local: Arc<Local>,
@@ -45,8 +38,9 @@ impl Exchange {
         let interval = self.head_tracker.settings.interval;
         let mut resigned = false;
         let mut differing = BTreeSet::new();
+        let mut schedule = Schedule::default();
 
-        for turn in 0.. {
+        loop {
             tokio::time::sleep(interval).await;
             let head_tracker = self.head_tracker.clone();
             let signed = tokio::task::spawn_blocking(move || {
@@ -57,7 +51,7 @@ impl Exchange {
                 tracing::error!("signing log heads panicked; retrying");
             }
 
-            differing = self.with_all(turn, interval, &differing).await;
+            differing = self.with_all(&mut schedule, interval, &differing).await;
             self.head_tracker.judge();
             self.head_tracker.note_lagging(self.leader_in_contact());
             self.head_tracker.held_leases.follow();
@@ -107,7 +101,7 @@ impl Exchange {
     /// Returns those whose receipts differ now.
     async fn with_all(
         &self,
-        turn: usize,
+        schedule: &mut Schedule,
         interval: Duration,
         differing: &BTreeSet<NodeId>,
     ) -> BTreeSet<NodeId> {
@@ -118,9 +112,21 @@ impl Exchange {
             .filter(|node| *node != self.local.id);
         let others: Vec<NodeId> = others.collect();
         let timeout = interval.clamp(Duration::from_millis(500), Duration::from_secs(2));
-        let each = others.iter().enumerate().map(async |(place, node)| {
-            let relays = has_turn(turn, place, others.len());
-            (*node, self.with(*node, relays, timeout).await)
+
+        let voters = state.membership().0.voters();
+        let skips = others.len() > TURNS && !voters.contains(&self.local.id);
+        let is_quiet = |node| {
+            skips
+                && !differing.contains(&node)
+                && self.head_tracker.known_heads().is_quiet_for(node)
+        };
+        let calls = schedule.next(&others, is_quiet, interval, Instant::now());
+
+        let each = calls.into_iter().map(async |(node, turn)| {
+            let mut request = self.head_tracker.request(node, turn, &others);
+            // A voter still gets this node's heartbeats.
+            request.may_skip = skips && !voters.contains(&node);
+            (node, self.with(node, request, timeout).await)
         });
         let differ = join_all(each).await;
         let differing_now: BTreeSet<NodeId> =
@@ -132,8 +138,8 @@ impl Exchange {
     /// Exchanges heads with a peer. Returns true if its receipts differ from this node's. That is
     /// normal right after a directive, so only a difference that persists leads to an exchange of
     /// directives. Differing directives are exchanged at once.
-    async fn with(&self, node: NodeId, relays: bool, timeout: Duration) -> bool {
-        let request = self.peers.request(node, self.head_tracker.message(relays), Some(timeout));
+    async fn with(&self, node: NodeId, request: HeadsMessage, timeout: Duration) -> bool {
+        let request = self.peers.request(node, request, Some(timeout));
         let mut client = self.peers.heads(node);
         let sent = Instant::now();
 
@@ -250,24 +256,5 @@ impl Exchange {
             self.raft.runtime_config().heartbeat(true);
         }
         false
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_peer_gets_a_turn() {
-        for count in [1, 2, 7, 8, 9, 30, 100, 1000] {
-            let mut waited = vec![0; count];
-            for turn in 5..5 + count.div_ceil(RELAYS) {
-                let now: Vec<usize> =
-                    (0..count).filter(|place| has_turn(turn, *place, count)).collect();
-                assert_eq!(now.len(), count.min(RELAYS));
-                now.iter().for_each(|place| waited[*place] += 1);
-            }
-            assert!(waited.iter().all(|turns| *turns > 0), "{count}: {waited:?}");
-        }
     }
 }

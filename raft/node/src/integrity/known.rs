@@ -30,22 +30,21 @@ const KNOWN_OF_EACH: usize = 16;
 /// A node that has missed an entry for this long is not receiving the leader's messages. On a slow
 /// link, an entry may take a second.
 pub(super) const LAG: Duration = Duration::from_secs(5);
-/// The number of exchanges in which a new head of this node is sent to all peers, not only to those
-/// whose turn it is.
+/// The number of exchanges in which a new head of this node is sent to all peers unasked.
 const NEWS: u8 = 3;
 
 pub(super) struct KnownHeads {
     /// This node's signed heads, by index.
     pub(super) own: BTreeMap<u64, SignedHead>,
-    /// The number of exchanges in which each of them was sent.
-    told_times: BTreeMap<u64, u8>,
+    /// Those that peers need, by index.
+    outgoing: BTreeMap<u64, Outgoing>,
     pub(super) seen: PeerHeads,
     pub(super) findings: Findings,
-    /// The bytes of known heads. Several nodes send each of them every second, and checking them
-    /// again would be expensive.
+    /// The bytes of known heads. Each of them arrives several times, and checking it again would be
+    /// expensive.
     known: HashSet<Box<[u8]>>,
-    /// The heads to send, selected once for each exchange.
-    pub(super) told: Option<Outgoing>,
+    /// Whether each peer asks for the heads that it lacks.
+    pub(super) asks: BTreeMap<NodeId, bool>,
     /// An operator has cleared the alarms about these nodes. Their heads are ignored up to these
     /// indexes.
     pub(super) settled: BTreeMap<NodeId, u64>,
@@ -70,30 +69,28 @@ pub(super) struct KnownHeads {
     pub(super) active_sites: ActiveSites,
 }
 
-/// The heads to send.
-#[derive(Clone)]
-pub(super) struct Outgoing {
-    /// This node's heads that some peers have not received yet.
-    pub(super) news: Vec<Bytes>,
-    /// All of this node's heads that peers need.
+/// A head of this node, ready to be sent.
+struct Outgoing {
+    bytes: Bytes,
+    /// The number of exchanges since it was signed.
+    age: u8,
+}
+
+/// The heads in one message.
+pub(super) struct Selection {
     pub(super) own: Vec<Bytes>,
-    /// Heads of other nodes that prove equivocation or a fork.
-    pub(super) proofs: Vec<Bytes>,
-    /// The newest heads of other nodes.
     pub(super) relayed: Vec<Bytes>,
-    /// The index at which members last changed.
-    pub(super) members: u64,
 }
 
 impl KnownHeads {
     pub(super) fn new() -> Self {
         Self {
             own: BTreeMap::new(),
-            told_times: BTreeMap::new(),
+            outgoing: BTreeMap::new(),
             seen: PeerHeads::default(),
             findings: Findings::default(),
             known: HashSet::new(),
-            told: None,
+            asks: BTreeMap::new(),
             settled: BTreeMap::new(),
             relayed: NodeId(0),
             heard: BTreeMap::new(),
@@ -112,6 +109,7 @@ impl KnownHeads {
     pub(super) fn forget_nodes(&mut self, is_gone: impl Fn(&NodeId) -> bool) {
         self.heard.retain(|node, _| !is_gone(node));
         self.low_disks.retain(|node, _| !is_gone(node));
+        self.asks.retain(|node, _| !is_gone(node));
         self.took.retain(|node, _| !is_gone(node));
     }
 
@@ -145,12 +143,18 @@ impl KnownHeads {
         self.known.contains(bytes)
     }
 
-    /// Forgets this node's old heads that peers no longer need.
+    /// Begins an exchange: selects this node's heads at the `wanted` indexes, and forgets old ones.
     pub(super) fn keep_own(&mut self, wanted: &BTreeSet<u64>, newest: u64) {
         self.own.retain(|index, _| wanted.contains(index) || index + 8 * STEP > newest);
         prune(&mut self.own, |_| {});
-        self.told_times.retain(|index, _| self.own.contains_key(index));
-        self.told = None;
+
+        self.outgoing.retain(|index, _| wanted.contains(index));
+        for (index, head) in self.own.iter().filter(|(index, _)| wanted.contains(index)) {
+            self.outgoing
+                .entry(*index)
+                .and_modify(|head| head.age = head.age.saturating_add(1))
+                .or_insert_with(|| Outgoing { bytes: proto::json(head), age: 0 });
+        }
     }
 
     /// Forgets all comparisons, and the heads on which they are based.
@@ -158,34 +162,70 @@ impl KnownHeads {
         self.findings = Findings::default();
         self.seen = PeerHeads::default();
         self.known.clear();
-        self.told = None;
     }
 
-    /// Selects the heads for the next exchange: those of this node at the `wanted` indexes, and for
-    /// some other nodes the newest head and the last one at a multiple of [`STEP`].
-    pub(super) fn outgoing(&mut self, wanted: &BTreeSet<u64>, members: u64) -> Outgoing {
-        let (mut news, mut own) = (Vec::new(), Vec::new());
-        for (index, head) in self.own.iter().rev().filter(|(index, _)| wanted.contains(index)) {
-            let bytes: Bytes = proto::json(head);
-            let times = self.told_times.entry(*index).or_default();
-            if *times < NEWS {
-                *times += 1;
-                news.push(bytes.clone());
-            }
-            own.push(bytes);
+    /// Returns true if this node has nothing that `peer` should get at once.
+    pub(super) fn is_quiet_for(&self, peer: NodeId) -> bool {
+        !self.needs_all(peer) && self.outgoing.values().all(|head| head.age >= NEWS)
+    }
+
+    /// Returns true if `peer` gets all heads in its turn. An older release does not ask for any.
+    /// And once heads differ, any head may prove that its node has signed two.
+    fn needs_all(&self, peer: NodeId) -> bool {
+        self.asks.get(&peer) != Some(&true) || !self.findings.proofs().is_empty()
+    }
+
+    /// Returns the question for a node's heads that are not known here.
+    pub(super) fn want(&self, node: NodeId) -> proto::WantedHeads {
+        proto::WantedHeads { node: node.0, after: self.seen.newest(&node).unwrap_or(0) }
+    }
+
+    /// Selects the heads that a peer gets unasked.
+    pub(super) fn for_request(&mut self, peer: NodeId, turn: bool) -> Selection {
+        if !(turn && self.needs_all(peer)) {
+            // The newest one is repeated, because the peer may know another head for its index.
+            let newest = self.outgoing.keys().next_back().filter(|_| turn);
+            return self.select(|index| Some(&index) == newest);
         }
 
-        let mut relayed = Vec::new();
+        let mut selection = self.select(|_| true);
         for (node, heads) in self.seen.after(self.relayed).take(RELAYED) {
             self.relayed = node;
-            let marks = heads.iter().rev().filter(|(index, _)| index.is_multiple_of(STEP)).take(1);
-            let newest = heads.iter().next_back();
-            relayed.extend(newest.into_iter().chain(marks).map(|(_, head)| proto::json(head)));
+            selection.relayed.extend(latest(heads, 0));
         }
-
-        let proofs = self.findings.proofs().iter().map(proto::json).collect();
-        Outgoing { news, own, proofs, relayed, members }
+        selection
     }
+
+    /// Selects the heads that a peer has asked for. `me` is this node.
+    pub(super) fn for_answer(&self, me: NodeId, wanted: &[proto::WantedHeads]) -> Selection {
+        let own = wanted.iter().find(|wanted| wanted.node == me.0);
+        let mut selection = self.select(|index| own.is_some_and(|own| index > own.after));
+
+        let known = wanted.iter().filter_map(|wanted| {
+            Some(latest(self.seen.heads.get(&NodeId(wanted.node))?, wanted.after))
+        });
+        selection.relayed.extend(known.flatten().take(2 * RELAYED));
+        selection
+    }
+
+    /// Selects all proofs, and this node's heads that are new or wanted.
+    fn select(&self, is_wanted: impl Fn(u64) -> bool) -> Selection {
+        let own = self.outgoing.iter().rev();
+        let own = own.filter(|(index, head)| head.age < NEWS || is_wanted(**index));
+        Selection {
+            own: own.map(|(_, head)| head.bytes.clone()).collect(),
+            relayed: self.findings.proofs().iter().map(proto::json).collect(),
+        }
+    }
+}
+
+/// Returns a node's newest head, and the last one before it at a multiple of [`STEP`], as far as
+/// they come after the index `after`.
+fn latest(heads: &BTreeMap<u64, SignedHead>, after: u64) -> impl Iterator<Item = Bytes> {
+    let mut later = heads.range((Bound::Excluded(after), Bound::Unbounded)).rev();
+    let newest = later.next();
+    let mark = later.find(|(index, _)| index.is_multiple_of(STEP));
+    newest.into_iter().chain(mark).map(|(_, head)| proto::json(head))
 }
 
 /// Verified heads of other nodes, and which of them are not compared with this node's history yet.
@@ -220,11 +260,6 @@ impl PeerHeads {
         let later = self.undecided.split_off(&(applied.saturating_add(1), NodeId(0)));
         let due = std::mem::replace(&mut self.undecided, later);
         due.iter().filter_map(|(index, node)| self.heads.get(node)?.get(index).cloned()).collect()
-    }
-
-    /// Returns the number of nodes with a head.
-    pub(super) fn nodes(&self) -> usize {
-        self.heads.len()
     }
 
     /// Returns all heads for an index.
@@ -320,29 +355,65 @@ mod tests {
         assert_eq!(seen.undecided.len(), KEPT);
     }
 
-    #[test]
-    fn idle_exchange_stays_small_with_a_thousand_sites() {
-        let mut known_heads = KnownHeads::new();
+    const ME: NodeId = NodeId(1);
+    const PEER: NodeId = NodeId(2);
+
+    /// Returns the heads of a node after `exchanges` without a new entry.
+    fn after_exchanges(exchanges: u8) -> KnownHeads {
+        let mut known = KnownHeads::new();
         let wanted: BTreeSet<u64> = (1..=8).map(|count| count * 4096).chain([40_000]).collect();
-        known_heads.own = wanted.iter().map(|index| (*index, head(1, *index))).collect();
-        (2..=NODES).for_each(|node| assert_eq!(known_heads.seen.enter(&head(node, 40_000)), None));
-        let size = |all: &[Bytes]| all.iter().map(Bytes::len).sum::<usize>();
-        for _ in 0..NEWS {
-            assert_eq!(
-                known_heads.outgoing(&wanted, 1).news.len(),
-                wanted.len(),
-                "every peer must get the new heads"
-            );
+        known.own = wanted.iter().map(|index| (*index, head(1, *index))).collect();
+        (2..=NODES).for_each(|node| assert_eq!(known.seen.enter(&head(node, 40_000)), None));
+        known.asks.insert(PEER, true);
+        (0..exchanges).for_each(|_| known.keep_own(&wanted, 40_000));
+        known
+    }
+
+    fn counts(selection: &Selection) -> (usize, usize) {
+        (selection.own.len(), selection.relayed.len())
+    }
+
+    #[test]
+    fn only_new_heads_are_sent_unasked() {
+        let mut busy = after_exchanges(NEWS);
+        assert!(!busy.is_quiet_for(PEER));
+        assert_eq!(counts(&busy.for_request(PEER, false)), (9, 0));
+
+        let mut idle = after_exchanges(NEWS + 1);
+        assert!(idle.is_quiet_for(PEER));
+        assert_eq!(counts(&idle.for_request(PEER, false)), (0, 0));
+        assert_eq!(counts(&idle.for_request(PEER, true)), (1, 0));
+    }
+
+    #[test]
+    fn answer_contains_the_heads_that_the_peer_lacks() {
+        let (known, mut peer) = (after_exchanges(NEWS + 1), KnownHeads::new());
+        let ask = |peer: &KnownHeads| known.for_answer(ME, &[peer.want(ME), peer.want(NodeId(3))]);
+
+        let first = ask(&peer);
+        assert_eq!(counts(&first), (9, 1));
+        for bytes in first.own.iter().chain(&first.relayed) {
+            peer.seen.enter(&serde_json::from_slice(bytes).unwrap());
         }
-        let idle = known_heads.outgoing(&wanted, 1);
-        assert_eq!(size(&idle.news), 0);
-        assert_eq!(idle.own.len(), wanted.len(), "a peer must get all heads in its turn");
-        assert!(size(&idle.relayed) < 100 * 1024, "{} bytes are passed on", size(&idle.relayed));
-        // All heads are forwarded in turn.
-        let nodes =
-            (0..NODES / RELAYED as u64 + 1).flat_map(|_| known_heads.outgoing(&wanted, 1).relayed);
-        let nodes: BTreeSet<u64> =
-            nodes.map(|head| serde_json::from_slice::<SignedHead>(&head).unwrap().node.0).collect();
-        assert_eq!(nodes.len() as u64, NODES - 1);
+        assert_eq!(counts(&ask(&peer)), (0, 0));
+    }
+
+    #[test]
+    fn older_release_gets_all_heads_in_turn() {
+        let mut known = after_exchanges(NEWS + 1);
+        known.asks.insert(PEER, false);
+        assert!(!known.is_quiet_for(PEER));
+        assert_eq!(counts(&known.for_request(PEER, true)), (9, RELAYED));
+
+        let heads = (0..NODES / RELAYED as u64).flat_map(|_| known.for_request(PEER, true).relayed);
+        assert_eq!(heads.collect::<BTreeSet<Bytes>>().len() as u64, NODES - 1);
+    }
+
+    #[test]
+    fn differing_head_makes_the_node_relay_all() {
+        let mut known = after_exchanges(NEWS + 1);
+        known.findings.note(&head(3, 7), false);
+        assert_eq!(counts(&known.for_answer(ME, &[])), (0, 1));
+        assert_eq!(counts(&known.for_request(PEER, true)), (9, RELAYED + 1));
     }
 }

@@ -49,6 +49,8 @@ struct ObservedProcess {
     last: Instant,
     /// True if it announced that it stops.
     stopped: bool,
+    /// True if it announced that it calls only every other second.
+    may_skip: bool,
 }
 
 impl ObservedProcess {
@@ -112,7 +114,16 @@ impl Processes {
                 first: now,
                 last: now,
                 stopped: false,
+                may_skip: false,
             });
+        }
+    }
+
+    /// Notes whether the process of `node` that has just called may skip its next call.
+    pub(crate) fn may_skip(&self, node: NodeId, may_skip: bool) {
+        let mut all = self.all();
+        if let Some(known) = all.get_mut(&node).into_iter().flatten().max_by_key(|one| one.last) {
+            known.may_skip = may_skip;
         }
     }
 
@@ -132,7 +143,8 @@ impl Processes {
         let mut others =
             all.get(&node).into_iter().flatten().filter(|known| known.process.start != start);
         others.any(|other| {
-            !other.stopped && now.saturating_duration_since(other.last) <= PROCESS_TIMEOUT
+            let timeout = if other.may_skip { 2 * PROCESS_TIMEOUT } else { PROCESS_TIMEOUT };
+            !other.stopped && now.saturating_duration_since(other.last) <= timeout
         })
     }
 
@@ -210,6 +222,18 @@ mod tests {
 
     fn at(begin: Instant, millis: u64) -> Instant {
         begin + Duration::from_millis(millis)
+    }
+
+    #[test]
+    fn process_that_skips_a_call_still_runs() {
+        let (processes, node, now) = (Processes::default(), NodeId(2), Instant::now());
+        let first = Process { start: 1, address: "192.0.2.1".parse().unwrap() };
+        processes.called(node, first, true, now);
+        assert!(!processes.beside(node, 2, now + Duration::from_secs(3)));
+
+        processes.may_skip(node, true);
+        assert!(processes.beside(node, 2, now + Duration::from_secs(3)));
+        assert!(!processes.beside(node, 2, now + Duration::from_secs(5)));
     }
 
     #[test]

@@ -65,3 +65,20 @@ async fn rapid_writes_skip_no_checkpoint() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn restarted_node_gets_the_heads_of_idle_peers() {
+    let mut cluster = Cluster::of(3).await;
+    cluster.until_equal().await;
+    let follower = cluster.follower().await;
+
+    // The others stop sending their heads unasked after three exchanges.
+    let gone = cluster.kill(follower).await;
+    tokio::time::sleep(5 * cluster.heads.interval).await;
+    cluster.revive(follower, gone).await;
+
+    until("it has the heads of all sites", || {
+        cluster.node(follower).vouched_heads(u64::MAX).is_some_and(|(_, heads)| heads.len() == 3)
+    })
+    .await;
+}
