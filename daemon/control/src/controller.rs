@@ -24,7 +24,7 @@ const ROUND_INTERVAL: Duration = Duration::from_millis(50);
 const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
 /// The interval between two searches while there are changed workloads that were not checked yet.
 const BUSY_SEARCH_INTERVAL: Duration = Duration::from_millis(200);
-/// Interval between two checks for verdicts with unplanned workloads. A check costs almost nothing.
+/// Shortest interval between two checks for verdicts with unplanned workloads.
 const PENDING_INTERVAL: Duration = Duration::from_millis(20);
 /// Delay before a failed task is tried again. It starts short, because an agent's request may reach
 /// the voters a moment later than this node. It doubles each time, up to the maximum.
@@ -90,6 +90,7 @@ impl<P: Port> Controller<P> {
                     self.later.clear();
                     self.search = Search::default();
                     self.departures = Departures::default();
+                    self.port.until_leading().await;
                 }
             }
         };
@@ -250,19 +251,19 @@ fn replacement(
 /// Plans the remaining workloads of verdicts, one batch after the other. Never ends.
 async fn plan_pending<P: Port>(port: Arc<P>) {
     loop {
+        port.until_leading().await;
+
         // Read the state again for each entry, because it no longer contains the workloads that
         // were planned.
-        let pending = if port.leads() { port.state().pending_verdicts().next() } else { None };
-        let wait = match pending {
-            None => PENDING_INTERVAL,
-            Some(verdict) => match port.say(Command::PlanNext { verdict }).await {
-                Ok(()) => continue,
-                Err(why) => {
-                    tracing::debug!(verdict, %why, "cannot plan the next batch of workloads; retrying");
-                    MAX_RETRY_DELAY
-                }
-            },
+        let applied = port.state().applied().index;
+        let Some(verdict) = port.state().pending_verdicts().next() else {
+            tokio::join!(port.until_applied(applied + 1), tokio::time::sleep(PENDING_INTERVAL));
+            continue;
         };
-        tokio::time::sleep(wait).await;
+
+        if let Err(why) = port.say(Command::PlanNext { verdict }).await {
+            tracing::debug!(verdict, %why, "cannot plan the next batch of workloads; retrying");
+            tokio::time::sleep(MAX_RETRY_DELAY).await;
+        }
     }
 }

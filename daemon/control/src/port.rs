@@ -23,6 +23,10 @@ pub enum Said {
 /// The node on which the controller runs.
 pub trait Port: Send + Sync + 'static {
     fn leads(&self) -> bool;
+    /// Waits until this node leads.
+    fn until_leading(&self) -> impl Future<Output = ()> + Send;
+    /// Waits until `index` is applied here. May return earlier.
+    fn until_applied(&self, index: u64) -> impl Future<Output = ()> + Send;
     fn state(&self) -> Arc<State>;
     /// Returns the node's time in milliseconds since 1970.
     fn now(&self) -> Millis;

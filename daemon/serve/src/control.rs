@@ -1,6 +1,7 @@
 //! The controller's port, implemented by the node.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use verbund_control::{LocalObservations, Port, Said};
 use verbund_keys::AwsVerifier;
@@ -21,6 +22,14 @@ pub struct ControlPort {
 impl Port for ControlPort {
     fn leads(&self) -> bool {
         self.node.leads()
+    }
+
+    async fn until_leading(&self) {
+        self.node.until_leading().await;
+    }
+
+    async fn until_applied(&self, index: u64) {
+        self.node.wait_applied(index, Duration::from_secs(60)).await;
     }
 
     fn state(&self) -> Arc<State> {

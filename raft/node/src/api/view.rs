@@ -31,6 +31,16 @@ impl NodeHandle {
         self.0.lease_voter.stalled().await
     }
 
+    /// Waits until this node leads. Never returns once Raft has stopped.
+    pub async fn until_leading(&self) {
+        let mut metrics = self.0.raft.server_metrics();
+        while metrics.borrow_watched().state != openraft::ServerState::Leader {
+            if metrics.changed().await.is_err() {
+                return std::future::pending().await;
+            }
+        }
+    }
+
     /// Returns the voters' reports of leases that they refuse or have not granted for some time.
     /// Only the leader collects them.
     pub async fn expiry_reports(
