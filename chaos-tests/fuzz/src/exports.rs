@@ -1,6 +1,6 @@
 //! Audit exports and backups, which somebody else may have stored or sent.
 
-use verbund_audit::{ExportWriter, Options, each, verify_state};
+use verbund_audit::{ExportWriter, Options, StateSignature, each, state_digest, verify_state};
 use verbund_identity::{BackupManifest, SignedManifest, sha256};
 use verbund_machine::{AuditRecord, LogEntry, State};
 use verbund_model::resource::{Der, UserRole};
@@ -41,14 +41,14 @@ impl History {
         Self { federation: f, steps }
     }
 
-    /// Returns unfinished exports: one from the genesis, and one from a snapshot.
-    fn writers(&self) -> [ExportWriter<Vec<u8>>; 2] {
+    /// Returns unfinished exports: one from the genesis, one from a snapshot, and a short one.
+    fn writers(&self) -> [ExportWriter<Vec<u8>>; 3] {
         let (genesis, start) = (self.federation.state.genesis(), &self.steps[1].1);
         let whole = ExportWriter::from_genesis(Vec::new(), genesis).unwrap();
         let later =
             ExportWriter::from_snapshot(Vec::new(), genesis, &start.head(), start.records())
                 .unwrap();
-        [(whole, 0), (later, 2)].map(|(mut writer, first)| {
+        let [whole, later] = [(whole, 0), (later, 2)].map(|(mut writer, first)| {
             for (record, state) in &self.steps[first..] {
                 writer.record(&record.to_bytes()).unwrap();
                 writer
@@ -56,12 +56,20 @@ impl History {
                     .unwrap();
             }
             writer
-        })
+        });
+
+        let (end, node) = (&self.federation.state, NodeId(1));
+        let mut short =
+            ExportWriter::from_snapshot(Vec::new(), genesis, &end.head(), end.records()).unwrap();
+        let message = StateSignature::message(&state_digest(end), node);
+        let signature = self.federation.founders.node.sign(&message);
+        short.state_signature(&StateSignature { node, signature }).unwrap();
+        [whole, later, short]
     }
 
     /// A file that verifies contains only real records, ends at a real state, and has no other
     /// manifest.
-    fn target(self, files: [Vec<u8>; 2], manifests: Vec<BackupManifest>) -> Target {
+    fn target(self, files: [Vec<u8>; 3], manifests: Vec<BackupManifest>) -> Target {
         // A forger can compute the last frame, so the input ends before it.
         let seeds = files.map(|file| file[..file.len() - END].to_vec());
         Target::new(seeds, move |input| {

@@ -209,6 +209,8 @@ pub struct ExportRange {
     pub after: Option<(u64, Hash)>,
     /// If true, the node signs a manifest, which makes the export a backup.
     pub manifest: bool,
+    /// If true, the backup contains the signed state instead of the history.
+    pub short: bool,
 }
 
 /// A question for the planner. Answering it changes nothing.
@@ -366,6 +368,8 @@ pub enum AuditError {
         /// confirmations every second.
         first: Option<u64>,
     },
+    #[error("only {signed} of {sites} sites sign the state for a short backup")]
+    FewSigned { signed: usize, sites: usize },
     #[error("cannot read the audit archive: {reason}")]
     Failed {
         /// Shown to the caller.

@@ -2,11 +2,13 @@
 //!
 //! ```text
 //! export  = magic, frame "G", [frame "S", frame "N"…], (frame "R" | frame "H")…, [frame "B"], frame "E"
+//! short   = magic, frame "G", frame "S", frame "N"…, frame "V"…, frame "B", frame "E"
 //! magic   = "VERBUNDAUDIT1\n"
 //! frame   = kind (1 byte), length (u32, big-endian), payload
 //! "G"     genesis document, byte for byte
 //! "S"     head at which the export begins, if that is not the genesis (JSON)
 //! "N"     one record of the state's snapshot at that head (format of verbund-machine)
+//! "V"     id of a node (u64, big-endian), then its signature of that whole state
 //! "R"     chain hash after the record (32 bytes), then the audit record (format of verbund-machine)
 //! "H"     signed head (JSON) for the index of the last "R" or "S" before it
 //! "B"     signed manifest (JSON); only backups have this frame
@@ -23,6 +25,8 @@ use verbund_identity::{Head, SignedHead, SignedManifest};
 use verbund_machine::AuditRecord;
 use verbund_model::Hash;
 
+use crate::StateSignature;
+
 pub const MAGIC: &[u8] = b"VERBUNDAUDIT1\n";
 /// Maximum payload of a frame in bytes. The record of the largest entry is smaller.
 pub const MAX_FRAME: usize = 1 << 20;
@@ -30,6 +34,7 @@ pub const MAX_FRAME: usize = 1 << 20;
 pub(super) const GENESIS: u8 = b'G';
 pub(super) const START: u8 = b'S';
 pub(super) const SNAPSHOT: u8 = b'N';
+pub(super) const STATE_SIGNATURE: u8 = b'V';
 pub(super) const RECORD: u8 = b'R';
 pub(super) const HEAD: u8 = b'H';
 pub(super) const MANIFEST: u8 = b'B';
@@ -88,6 +93,11 @@ impl<W: Write> ExportWriter<W> {
     /// Appends a signed head for the index of the last record.
     pub fn head(&mut self, head: &SignedHead) -> io::Result<()> {
         self.frame(HEAD, &[&serde_json::to_vec(head)?])
+    }
+
+    /// Appends a signature of the state with which the export begins. No records may follow.
+    pub fn state_signature(&mut self, signed: &StateSignature) -> io::Result<()> {
+        self.frame(STATE_SIGNATURE, &[&signed.node.0.to_be_bytes(), &signed.signature])
     }
 
     /// Turns the export into a backup by appending a manifest. `sign` receives the number of bytes

@@ -5,6 +5,7 @@
 //! running node. An auditor must be able to verify an export without any site.
 
 mod format;
+mod signed_state;
 mod summary;
 mod verify;
 #[cfg(any(test, feature = "testing"))]
@@ -12,5 +13,6 @@ mod verify;
 pub mod world;
 
 pub use format::{Content, ExportWriter, each};
+pub use signed_state::{StateSignature, members_hash, state_digest};
 pub use summary::{Said, Summary};
 pub use verify::{Anchored, Bad, Options, Report, carry_out, verify, verify_behind, verify_state};

@@ -22,15 +22,17 @@ use std::io::Read;
 
 use verbund_identity::{
     BackupManifest, Genesis, Head, SignatureVerifier, SignedHead, SignedManifest, backup,
-    is_fixed_form,
+    is_fixed_form, key_id,
 };
 use verbund_machine::{AuditRecord, LogEntry, RecordedEntry, Restore, State};
-use verbund_model::resource::{Millis, NodeStanding};
-use verbund_model::{FederationId, NodeId, SiteName};
+use verbund_model::resource::Millis;
+use verbund_model::{FederationId, Hash, KeyId, NodeId, SiteName};
 
 use super::format::{
     END, Frame, FrameError, FrameReader, GENESIS, HEAD, MANIFEST, RECORD, SNAPSHOT, START,
+    STATE_SIGNATURE,
 };
+use crate::{StateSignature, members_hash, state_digest};
 use verbund_texts::t;
 
 pub use error::Bad;
@@ -77,6 +79,12 @@ pub struct Report {
     pub dissent: Vec<(NodeId, u64)>,
     /// Present if the export is a backup.
     pub manifest: Option<BackupManifest>,
+    /// True if it has no history, and a majority of sites signed the whole state instead.
+    pub is_short: bool,
+    /// The [`members_hash`] at the end. Only an export from the genesis proves it.
+    pub members: Hash,
+    /// The keys that signed the whole content: the manifest, or the state of a short backup.
+    pub content_keys: BTreeSet<KeyId>,
 }
 
 /// Receives each record, with the state before it. The records are valid only if the verification
@@ -106,6 +114,7 @@ pub fn verify_state(
     let mut frame = next(&mut frames, None)?;
     if frame.kind == START {
         frame = replay.restore(frame, &mut frames)?;
+        frame = replay.state_signatures(frame, &mut frames)?;
     }
     replay.follow(frame, &mut frames, visit)?;
     replay.finish(options)
@@ -197,6 +206,9 @@ struct Replay<'a> {
     /// Signed heads that differ from the replayed one: node, index, and `confirmed` at that time.
     dissent: Vec<(NodeId, u64, u64)>,
     manifest: Option<BackupManifest>,
+    /// The digest of the state, if this is a short backup.
+    digest: Option<Hash>,
+    content_keys: BTreeSet<KeyId>,
 }
 
 impl<'a> Replay<'a> {
@@ -214,6 +226,8 @@ impl<'a> Replay<'a> {
             signers,
             dissent,
             manifest,
+            digest: None,
+            content_keys: BTreeSet::new(),
         }
     }
 
@@ -264,6 +278,34 @@ impl<'a> Replay<'a> {
         Ok(behind)
     }
 
+    /// Checks the signatures of a short backup's state, if any. Returns the frame after them.
+    fn state_signatures<R: Read>(
+        &mut self,
+        mut frame: Frame,
+        frames: &mut FrameReader<R>,
+    ) -> Result<Frame, Bad> {
+        while frame.kind == STATE_SIGNATURE {
+            let digest = *self.digest.get_or_insert_with(|| state_digest(&self.state));
+            let signer = frame.payload.split_first_chunk().and_then(|(node, signature)| {
+                let (node, signature) = (NodeId(u64::from_be_bytes(*node)), signature.to_vec());
+                StateSignature { node, signature }.check(&self.state, &digest, self.verifier)
+            });
+            let (site, key) = signer.ok_or_else(|| Bad::Start { reason: t!("why-signature") })?;
+
+            self.signers.insert(site);
+            self.content_keys.insert(key);
+            frame = next(frames, self.last_record())?;
+        }
+
+        if self.digest.is_some() && !self.has_majority() {
+            let (signed, sites) = (self.signers.len(), self.active_sites().len());
+            return Err(Bad::Start {
+                reason: t!("why-few-signed", signed = signed, sites = sites),
+            });
+        }
+        Ok(frame)
+    }
+
     /// Replays the records and checks the heads, from this frame to the end.
     fn follow<R: Read>(
         &mut self,
@@ -275,6 +317,10 @@ impl<'a> Replay<'a> {
             match frame.kind {
                 // Only the end may follow a manifest.
                 RECORD | HEAD | MANIFEST if self.manifest.is_some() => {
+                    return Err(Bad::Frame { kind: frame.kind, after: self.last_record() });
+                }
+                // The signatures of a short backup cover nothing after its state.
+                RECORD | HEAD if self.digest.is_some() => {
                     return Err(Bad::Frame { kind: frame.kind, after: self.last_record() });
                 }
                 RECORD => self.record(&frame.payload, visit)?,
@@ -374,11 +420,11 @@ impl<'a> Replay<'a> {
             return Err(bad(node, &t!("why-index")));
         }
 
-        let counts = known.value.standing == NodeStanding::Active && !key.value.revoked;
+        let active = self.state.active_node(&signed.node).filter(|_| !key.value.revoked);
         if signed.head != self.state.head() {
             self.dissent.push((signed.node, index, self.confirmed));
-        } else if counts {
-            self.signers.insert(known.value.site.clone());
+        } else if let Some((_, site)) = active {
+            self.signers.insert(site.value.name.clone());
         }
         Ok(())
     }
@@ -422,6 +468,7 @@ impl<'a> Replay<'a> {
             return Err(bad(t!("why-other-content")));
         }
 
+        self.content_keys.insert(key_id(key));
         self.manifest = Some(manifest);
         Ok(())
     }
@@ -458,6 +505,9 @@ impl<'a> Replay<'a> {
             sites,
             dissent: self.dissent.into_iter().map(|(node, index, _)| (node, index)).collect(),
             manifest: self.manifest,
+            is_short: self.digest.is_some(),
+            members: members_hash(&self.state),
+            content_keys: self.content_keys,
         };
         Ok((report, self.state))
     }

@@ -312,6 +312,11 @@ impl Client {
         self.exported(&format!("after={}&chain={}", head.index, head.chain)).await
     }
 
+    /// Starts a short backup. Fails if the site runs an earlier release.
+    pub async fn short_backup(&self) -> Result<hyper::body::Incoming, Failure> {
+        self.exported("manifest=true&short=true").await
+    }
+
     async fn exported(&self, wanted: &str) -> Result<hyper::body::Incoming, Failure> {
         let path = format!("/v1/audit/export?{wanted}");
         // This also renews a certificate that the site no longer accepts.

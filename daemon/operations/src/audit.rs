@@ -6,4 +6,4 @@ pub mod exclusion;
 pub mod listing;
 mod source;
 
-pub use source::{RecordCache, download, export, failure, open, verified};
+pub use source::{ExportKind, RecordCache, download, export, failure, open, verified};

@@ -37,6 +37,7 @@ mod metrics;
 mod names;
 mod notice;
 mod notify;
+mod peer_query;
 mod port;
 pub mod prometheus;
 mod publish;
@@ -45,6 +46,7 @@ mod retention;
 mod rosters;
 mod rotation;
 mod rules;
+mod short_backup;
 mod siem;
 mod signals;
 mod standing;
@@ -182,7 +184,7 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let measurer = Measurer::new(&started, config, questions.clone(), author, image_keys);
     endless.spawn(measurer.clone().run());
     let Enrolment { node, site, .. } = &started.enrolment;
-    let inquirer = Inquirer::start(&started.node, *node, site.clone(), questions, measurer);
+    let inquirer = Inquirer::new(&started.node, *node, site.clone(), questions, measurer);
     let shutdown = CancellationToken::new();
     spawn_services(config, &started, inquirer, admin, metrics, &stop, &shutdown, &mut tasks)?;
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;
@@ -231,6 +233,9 @@ fn spawn_services(
     shutdown: &CancellationToken,
     tasks: &mut JoinSet<()>,
 ) -> Result<(), ServeError> {
+    let chain = Arc::new(backfill::Chain::of(started));
+    peer_query::answer(started, chain.clone(), inquirer.clone());
+
     let port = Arc::new(Port::new(started, config, inquirer));
     let settings =
         verbund_api::Settings { shutdown: shutdown.clone(), ..verbund_api::Settings::default() };
@@ -276,13 +281,7 @@ fn spawn_services(
     ));
     let clocks = started.clocks.clone();
     tasks.spawn(clocks::run(started.node.clone(), start::dialer(config)?, clocks, stop.clone()));
-    let directory = config.data_dir.clone();
-    tasks.spawn(backfill::run(
-        started.node.clone(),
-        started.genesis.clone(),
-        directory,
-        stop.clone(),
-    ));
+    tasks.spawn(backfill::run(started.node.clone(), chain, stop.clone()));
     if let Some(days) = config.archive_days {
         tasks.spawn(retention::run(
             started.node.clone(),

@@ -1,9 +1,9 @@
 //! Revocation lists. This site signs its own when they are due, and gets those of other sites.
 //! Nodes exchange all of them.
 //!
-//! The lists are signed, so nodes exchange them over connections without a client certificate, as
-//! in the join protocol. Otherwise, a site whose list expired while it was offline could not
-//! return.
+//! The lists are signed, so nodes that are not connected exchange them without a client
+//! certificate, as in the join protocol. Otherwise, a site whose list expired while it was offline
+//! could not return.
 
 mod closed;
 mod exchange;
@@ -15,13 +15,14 @@ use std::time::Duration;
 
 use time::OffsetDateTime;
 use tokio::sync::watch;
-use verbund_identity::TrustDomain;
+use verbund_identity::{TrustDomain, sha256};
 use verbund_keys::{RevocationList, SiteKeys};
+use verbund_model::Hash;
 use verbund_store::Tables;
 use verbund_tls::{HeldList, ListUpdate, RevocationError, Trust};
 
 pub use closed::{Closing, closed, refusal};
-pub use exchange::{Exchange, router};
+pub use exchange::{Exchange, reply, router};
 
 use super::ServeError;
 use super::start::waiting;
@@ -64,6 +65,13 @@ impl Lists {
     /// Returns the lists in force.
     pub fn all(&self) -> Vec<HeldList> {
         self.trust.lists()
+    }
+
+    /// Returns a hash that is equal at nodes with the same lists.
+    pub fn digest(&self) -> Hash {
+        let mut hashes: Vec<_> = self.all().iter().map(|held| sha256(&held.der).0).collect();
+        hashes.sort_unstable();
+        sha256(hashes.as_flattened())
     }
 
     /// Adds a list from any source. Returns true if it is new. Fails if it is invalid or a replay.

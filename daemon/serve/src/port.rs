@@ -41,6 +41,8 @@ pub struct Port {
     inquirer: Inquirer,
     /// Index at which the node was admitted. Earlier states contain neither the node nor its users.
     admitted: u64,
+    /// Held while other nodes sign a short backup.
+    short_backup: tokio::sync::Mutex<()>,
 }
 
 impl Port {
@@ -50,6 +52,7 @@ impl Port {
             inquirer,
             node: started.node.clone(),
             admitted: started.enrolment.index,
+            short_backup: tokio::sync::Mutex::default(),
             keys: started.keys.clone(),
             about: status::About {
                 site: started.enrolment.site.clone(),
@@ -137,7 +140,13 @@ impl Federation for Port {
             let (site, data_dir) = (self.about.site.clone(), self.about.data_dir.clone());
             records::Maker { site, node: self.node.id(), key, data_dir }
         });
-        records::export(&self.node, wanted, maker).await
+        match maker {
+            Some(maker) if wanted.short => {
+                let _alone = self.short_backup.lock().await;
+                crate::short_backup::export(&self.node, maker).await
+            }
+            maker => records::export(&self.node, wanted, maker).await,
+        }
     }
 
     async fn issue_certificate(

@@ -9,11 +9,11 @@ use futures::stream::BoxStream;
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use verbund_api::port::{AuditError, ExportRange};
-use verbund_identity::{BackupManifest, SignedHead, SignedManifest};
+use verbund_identity::{BackupManifest, Head, SignedHead, SignedManifest};
 use verbund_keys::Signer;
 use verbund_machine::{AuditRecord, State};
 use verbund_model::resource::{Der, Millis};
-use verbund_model::{Hash, NodeId, SiteName};
+use verbund_model::{FederationId, Hash, NodeId, SiteName};
 use verbund_node::{ArchiveStart, Clock as _, NodeHandle, SystemClock};
 use verbund_store::Archive;
 
@@ -91,7 +91,7 @@ pub struct Maker {
 
 impl Maker {
     /// Stores the time of a complete backup.
-    fn note(&self) {
+    pub fn note(&self) {
         if let Err(error) = std::fs::write(self.data_dir.join(BACKED_UP), b"") {
             tracing::warn!(%error, "cannot note the time of this backup; metrics show the previous one");
         }
@@ -99,20 +99,20 @@ impl Maker {
 
     /// Signs the manifest of a backup that ends with `head`, at this time of the log. Blocks on the
     /// key.
-    fn sign(
+    pub fn sign(
         &self,
-        head: &SignedHead,
+        (federation, generation, head): (FederationId, u32, Head),
         time: Millis,
         bytes: u64,
         sha256: Hash,
     ) -> std::io::Result<SignedManifest> {
         let manifest = BackupManifest {
             v: verbund_identity::backup::SCHEMA,
-            federation: head.federation,
-            generation: head.generation,
+            federation,
+            generation,
             site: self.site.clone(),
             node: self.node,
-            head: head.head,
+            head,
             time,
             made: SystemClock.now(),
             bytes,
@@ -173,11 +173,22 @@ pub async fn export(
 
     let (state, _) = node.read_stale();
     let genesis = state.genesis().to_vec();
+    Ok(stream(move |out| {
+        write(out, &archive, (&genesis, begin), (last, &heads), maker.as_ref())?;
+        maker.iter().for_each(Maker::note);
+        Ok(())
+    }))
+}
+
+/// Streams the bytes that `write` produces on a thread of its own.
+pub fn stream(
+    write: impl FnOnce(Sink) -> std::io::Result<()> + Send + 'static,
+) -> BoxStream<'static, std::io::Result<Bytes>> {
     let (sender, receiver) = mpsc::channel(AHEAD);
     tokio::task::spawn_blocking(move || {
         let out = Sink { sender: sender.clone(), buffer: Vec::with_capacity(CHUNK) };
-        match write(out, &archive, (&genesis, begin), (last, &heads), maker.as_ref()) {
-            Ok(()) => maker.iter().for_each(Maker::note),
+        match write(out) {
+            Ok(()) => {}
             Err(_) if sender.is_closed() => {}
             Err(error) => {
                 // The reader only sees that the stream breaks.
@@ -186,7 +197,7 @@ pub async fn export(
             }
         }
     });
-    Ok(ReceiverStream::new(receiver).boxed())
+    ReceiverStream::new(receiver).boxed()
 }
 
 impl Begin {
@@ -268,14 +279,15 @@ pub(super) fn write(
 
     heads.iter().try_for_each(|head| export.head(head))?;
     if let (Some(maker), Some(head)) = (maker, heads.first()) {
-        export.manifest(|bytes, sha256| maker.sign(head, time, bytes, sha256))?;
+        let end = (head.federation, head.generation, head.head);
+        export.manifest(|bytes, sha256| maker.sign(end, time, bytes, sha256))?;
     }
     export.finish()?;
     Ok(())
 }
 
 /// Sends bytes to the stream in chunks. Blocks while the reader is slow.
-struct Sink {
+pub struct Sink {
     sender: mpsc::Sender<std::io::Result<Bytes>>,
     buffer: Vec<u8>,
 }

@@ -78,7 +78,7 @@ fn forget(
 /// Returns the last record of the last complete segment that ends before a time.
 fn last_before(archive: &Archive, time: Millis) -> io::Result<Option<u64>> {
     let mut last = None;
-    for segment in archive.segments().iter().filter(|segment| segment.sha256.is_some()) {
+    for segment in archive.segments().iter().filter(|segment| segment.is_finished) {
         let mut records = archive.read(segment.end..segment.end + 1).map_err(io::Error::other)?;
         let Some(record) = records.next() else { break };
         let (_, record) = record.map_err(io::Error::other)?;
@@ -97,24 +97,12 @@ fn state_at(
     genesis: &[u8],
     checkpoint: u64,
 ) -> io::Result<State> {
-    let (mut state, mut next) = match start.state()? {
+    let (mut state, next) = match start.state()? {
         Some(state) => (state.clone(), state.applied().index + 1),
         None => (State::from_genesis(genesis).map_err(io::Error::other)?, first(archive)),
     };
 
-    while next <= checkpoint {
-        let end = (next + BATCH).min(checkpoint + 1);
-        for record in archive.read(next..end).map_err(io::Error::other)? {
-            let (index, bytes) = record.map_err(io::Error::other)?;
-            let record = AuditRecord::from_bytes(&bytes).map_err(io::Error::other)?;
-            if !carry_out(&mut state, &record, &AwsVerifier) {
-                return Err(io::Error::other(format!(
-                    "record {index} does not match the result of its entry"
-                )));
-            }
-        }
-        next = end;
-    }
+    replay(archive, &mut state, next, checkpoint)?;
 
     let signed = archive.checkpoint(checkpoint).map_err(io::Error::other)?.unwrap_or_default();
     let heads: Vec<SignedHead> = serde_json::from_slice(&signed)?;
@@ -124,6 +112,24 @@ fn state_at(
         )));
     }
     Ok(state)
+}
+
+/// Applies the records from `next` to `last`. Fails if one has another result than it states.
+pub fn replay(archive: &Archive, state: &mut State, mut next: u64, last: u64) -> io::Result<()> {
+    while next <= last {
+        let end = (next + BATCH).min(last + 1);
+        for record in archive.read(next..end).map_err(io::Error::other)? {
+            let (index, bytes) = record.map_err(io::Error::other)?;
+            let record = AuditRecord::from_bytes(&bytes).map_err(io::Error::other)?;
+            if !carry_out(state, &record, &AwsVerifier) {
+                return Err(io::Error::other(format!(
+                    "record {index} does not match the result of its entry"
+                )));
+            }
+        }
+        next = end;
+    }
+    Ok(())
 }
 
 /// Returns the index of the first record. A log begins with 0 or 1.

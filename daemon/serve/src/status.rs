@@ -74,8 +74,8 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     let free = seen.free_bytes;
     let given_up = about.given_up.said_by();
     let role_of = |role_seen| if given_up.is_some() { Role::Halted } else { role(role_seen) };
-    let (total, checkpoints) =
-        waiting(|| (total_bytes(&about.data_dir), node.archive().checkpoints()));
+    let (total, checkpoint) =
+        waiting(|| (total_bytes(&about.data_dir), node.archive().last_checkpoint()));
     let disk = Disk { total, free, low_water: about.low_water, writes_refused: seen.low_disk };
 
     let (mut notes, of_voters) = voters(&state, &seen, now);
@@ -115,7 +115,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
         voters: seen.voters.iter().flatten().copied().collect(),
         learners: seen.learners.clone(),
         head: Some(seen.head),
-        checkpoint: checkpoints.ok().and_then(|all| all.last().copied()),
+        checkpoint: checkpoint.ok().flatten(),
         certificate_not_after: Some(not_after),
         disk,
         coordinators: coordinators::coordinators(&state),

@@ -105,18 +105,15 @@ struct Inner {
 }
 
 impl Inquirer {
-    /// Starts answering questions of other nodes. The agents of `site` are connected to
-    /// `questions`.
-    pub fn start(
+    /// The agents of `site` are connected to `questions`.
+    pub fn new(
         node: &NodeHandle,
         me: NodeId,
         site: SiteName,
         questions: Questions,
         measurer: Measurer,
     ) -> Self {
-        let inquirer = Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer }));
-        node.answer_inquiries(Arc::new(inquirer.clone()));
-        inquirer
+        Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer }))
     }
 
     /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters,
@@ -328,6 +325,6 @@ impl Inquiries for Inquirer {
     }
 }
 
-fn json(answer: &impl Serialize) -> Result<Bytes, String> {
+pub fn json(answer: &impl Serialize) -> Result<Bytes, String> {
     serde_json::to_vec(answer).map(Bytes::from).map_err(|error| error.to_string())
 }

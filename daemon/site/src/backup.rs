@@ -4,12 +4,15 @@
 //! A backup is an audit export with a manifest that its node signs. The state is rebuilt from it
 //! alone. Each author's signature is checked, up to a head that a majority of sites signed, so the
 //! person who stores the backup need not be trusted. It contains no keys of a site.
+//!
+//! A backup that does not reach back to the genesis names its own signers. It is restored only if
+//! the site's own key has signed it, or the operator knows the hash of its members.
 
 use std::fs::File;
 use std::io::{BufReader, Seek as _};
 use std::path::Path;
 
-use verbund_audit::{Content, Options, Report, each, verify_state};
+use verbund_audit::{Anchored, Content, Options, Report, each, verify_state};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_config::files;
@@ -18,8 +21,8 @@ use verbund_join::enrolment::Enrolment;
 use verbund_join::protocol::Member;
 use verbund_keys::{AwsVerifier, KeyLabel, StoredKey};
 use verbund_machine::{Held, State};
-use verbund_model::NodeId;
 use verbund_model::resource::{KeyOwner, Node, NodeStanding, Site};
+use verbund_model::{Hash, NodeId};
 use verbund_node::{RestoreAs, Restoring};
 use verbund_operations::audit::{failure, open};
 use verbund_store::Header;
@@ -47,6 +50,15 @@ pub fn check_manifest(report: &Report) -> Result<(), Failure> {
         .exit_with(Exit::CheckFailed))
 }
 
+/// Fails if an export ends with other members than the `wanted` ones.
+pub fn check_members(report: &Report, wanted: Option<Hash>) -> Result<(), Failure> {
+    let Some(wanted) = wanted.filter(|wanted| *wanted != report.members) else { return Ok(()) };
+    let (found, wanted) = (report.members.to_string(), wanted.to_string());
+    Err(Failure::new(t!("backup-other-members", found = found, wanted = wanted))
+        .remedy(t!("backup-other-members-remedy"))
+        .exit_with(Exit::CheckFailed))
+}
+
 impl Backup {
     /// Reads and verifies a backup. Fails with the first error in it.
     pub fn read(path: &Path, options: &Options) -> Result<Self, Failure> {
@@ -59,8 +71,26 @@ impl Backup {
         let (report, state) = verified.map_err(|bad| failure(&bad))?;
         check_manifest(&report)?;
         file.rewind()?;
-        let start = start.filter(|start| start.entries() > 0);
+        let start = start.or_else(|| Some(state.clone())).filter(|start| start.entries() > 0);
         Ok(Self { file, report, start, state })
+    }
+
+    /// Fails unless the genesis, the hash of the `members`, or the node's key in the directory
+    /// `from` proves that the backup's signers are the real ones.
+    pub fn check_origin(&self, from: &Path, members: Option<Hash>) -> Result<(), Failure> {
+        if members.is_some() || self.report.anchored == Anchored::Genesis {
+            return check_members(&self.report, members);
+        }
+
+        let path = keys_directory(from).join("node.key");
+        if path.exists()
+            && self.report.content_keys.contains(&key_id(StoredKey::read(&path)?.public_key()))
+        {
+            return Ok(());
+        }
+        Err(Failure::new(t!("backup-unproven", path = path.display().to_string()))
+            .remedy(t!("backup-unproven-remedy"))
+            .exit_with(Exit::CheckFailed))
     }
 
     /// Restores the node whose keys are in `from` to the directory `to` under its old id, when only
@@ -122,7 +152,10 @@ impl Backup {
         let mut restoring = Restoring::begin(&data_dir.join("state"), header, how)?;
         let (mut last, mut heads): (u64, Vec<SignedHead>) = (0, Vec::new());
         if let Some(start) = &self.start {
-            restoring.begin_with(start)?;
+            // A new node copies the history that a short backup lacks from its peers.
+            if !(self.report.is_short && how == RestoreAs::NewNode) {
+                restoring.begin_with(start)?;
+            }
             last = start.applied().index;
         }
 
@@ -142,7 +175,9 @@ impl Backup {
             Ok(())
         })?;
 
-        restoring.checkpoint(last, &heads)?;
+        if !heads.is_empty() {
+            restoring.checkpoint(last, &heads)?;
+        }
         Ok(restoring.finish(&self.state)?)
     }
 }

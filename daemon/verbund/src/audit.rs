@@ -15,9 +15,10 @@ use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_keys::AwsVerifier;
 use verbund_keys::files::is_free;
-use verbund_model::FederationId;
-use verbund_operations::audit::{export, failure, open, verified};
+use verbund_model::{FederationId, Hash};
+use verbund_operations::audit::{ExportKind, export, failure, open, verified};
 use verbund_operations::documents::duration::Span;
+use verbund_site::backup::check_members;
 use verbund_texts::{age, local, t, utc};
 use verbund_view::Table;
 
@@ -50,6 +51,8 @@ pub struct AuditVerify {
     pub file: PathBuf,
     #[arg(long, value_name = "HASH")]
     pub federation: Option<FederationId>,
+    #[arg(long, value_name = "HASH")]
+    pub members: Option<Hash>,
     #[arg(long, value_name = "INDEX")]
     pub at_least: Option<u64>,
     #[arg(long, value_name = "TIME")]
@@ -66,7 +69,7 @@ pub async fn run(app: &App, command: AuditCommand) -> Result<Exit, Failure> {
 }
 
 async fn write(app: &App, args: &AuditExport) -> Result<Exit, Failure> {
-    let report = fetch(app, &args.out, args.to, false).await?;
+    let report = fetch(app, &args.out, ExportKind::Log { to: args.to }).await?;
     show_beside(app, &args.out, &report)?;
     Ok(match shorter(args.to, report.head.index) {
         None => Exit::Ok,
@@ -89,12 +92,7 @@ pub fn not_there(out: &Path) -> Result<(), Failure> {
 }
 
 /// Writes an export, which gets a manifest if it is a backup. Ctrl-C cancels it.
-pub async fn fetch(
-    app: &App,
-    out: &Path,
-    to: Option<u64>,
-    manifest: bool,
-) -> Result<Report, Failure> {
+pub async fn fetch(app: &App, out: &Path, kind: ExportKind) -> Result<Report, Failure> {
     let to_stdout = out == Path::new("-");
     if !to_stdout {
         not_there(out)?;
@@ -108,10 +106,10 @@ pub async fn fetch(
     let mut broken_off = signal(SignalKind::interrupt())?;
     let made = async {
         if to_stdout {
-            let (file, report) = verified(&client, to, manifest, &std::env::temp_dir()).await?;
+            let (file, report) = verified(&client, kind, &std::env::temp_dir()).await?;
             return Ok((Some(file.reopen()?), report));
         }
-        Ok::<_, Failure>((None, export(&client, to, manifest, out).await?))
+        Ok::<_, Failure>((None, export(&client, kind, out).await?))
     };
     let (whole, report) = tokio::select! {
         // A complete export is not cancelled.
@@ -156,7 +154,9 @@ pub fn read(args: &AuditVerify) -> Result<Report, Failure> {
     } else {
         verify(BufReader::new(open(&args.file)?), &options, &AwsVerifier)
     };
-    verified.map_err(|bad| failure(&bad))
+    let report = verified.map_err(|bad| failure(&bad))?;
+    check_members(&report, args.members)?;
+    Ok(report)
 }
 
 /// Prints warnings about a valid export. Fails if it is too old.
@@ -170,7 +170,12 @@ pub fn judge(args: &AuditVerify, report: &Report) -> Result<Exit, Failure> {
     if args.federation.is_none() {
         warn(t!("audit-no-federation"));
     }
-    if let Anchored::Head(head) = report.anchored {
+    if report.is_short && args.members.is_none() {
+        warn(t!("backup-no-members"));
+    }
+    if let Anchored::Head(head) = report.anchored
+        && !report.is_short
+    {
         warn(t!("audit-anchor-head", index = head.index));
     }
     for (node, index) in &report.dissent {
@@ -216,6 +221,8 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
         "signedBy": report.signed_by,
         "sites": report.sites,
         "manifest": report.manifest,
+        "short": report.is_short,
+        "members": report.members,
     });
 
     app.output.value(&value, || {
@@ -240,6 +247,7 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
             t!("audit-signed"),
             t!("audit-signed-value", signed = signed, all = all, sites = sites),
         ]);
+        table.row(vec![t!("backup-members"), report.members.to_string()]);
 
         let Some(manifest) = &report.manifest else {
             return t!("audit-good") + "\n" + &table.render();
@@ -258,7 +266,6 @@ pub fn show(app: &App, report: &Report) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use verbund_audit::Bad;
-    use verbund_model::{FederationId, Hash};
 
     use super::*;
 
@@ -289,6 +296,9 @@ mod tests {
             signed_by: [site.clone()].into(),
             sites: 1,
             dissent: Vec::new(),
+            is_short: false,
+            members: Hash([4; 32]),
+            content_keys: [].into(),
             manifest: made.map(|made| verbund_identity::BackupManifest {
                 v: 1,
                 federation,
@@ -306,6 +316,7 @@ mod tests {
         let args = AuditVerify {
             file: "x".into(),
             federation: Some(federation),
+            members: None,
             at_least: None,
             max_age: Some("2d".parse().unwrap()),
         };

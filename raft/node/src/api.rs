@@ -134,33 +134,41 @@ impl NodeHandle {
         &self.0.archive_start
     }
 
+    /// Returns true if the remaining disk space is kept for the log.
+    #[must_use]
+    pub fn is_disk_low(&self) -> bool {
+        self.0.disk.is_low()
+    }
+
     /// Fetches the audit records `first..=last` from a peer, at most a million, for a member that
     /// joined later. The caller must verify that they belong to the chain. Returns `None` if the
-    /// peer no longer has them.
+    /// peer no longer has them. Fails if the peer stalls, or sends more than it was asked for.
     pub async fn fetch_records(
         &self,
         from: NodeId,
         first: u64,
         last: u64,
-    ) -> Result<Option<Vec<Bytes>>, String> {
-        let peers = &self.0.peers;
-        let request = peers.request(
-            from,
-            crate::local::proto::FetchRequest { first, last },
-            Some(Duration::from_secs(60)),
-        );
+    ) -> Result<Option<Vec<Vec<u8>>>, String> {
+        const STALL: Duration = Duration::from_secs(60);
+        let stalled = |_| format!("it sent nothing for {} s", STALL.as_secs());
         let fail = |status: tonic::Status| status.message().to_owned();
-        let mut replies = peers.archive(from).fetch(request).await.map_err(fail)?.into_inner();
+
+        let mut client = self.0.peers.archive(from);
+        let request =
+            self.0.peers.request(from, crate::local::proto::FetchRequest { first, last }, None);
+        let call = tokio::time::timeout(STALL, client.fetch(request)).await.map_err(stalled)?;
+        let mut replies = call.map_err(fail)?.into_inner();
+
         let mut records = Vec::new();
-        loop {
-            match replies.message().await {
-                Ok(Some(reply)) => records
-                    .extend(reply.records.iter().map(|record| Bytes::copy_from_slice(record))),
+        while first.saturating_add(records.len() as u64) <= last.saturating_add(1) {
+            match tokio::time::timeout(STALL, replies.message()).await.map_err(stalled)? {
+                Ok(Some(reply)) => records.extend(reply.records.iter().map(|one| one.to_vec())),
                 Ok(None) => return Ok(Some(records)),
                 Err(status) if status.code() == tonic::Code::OutOfRange => return Ok(None),
                 Err(status) => return Err(fail(status)),
             }
         }
+        Err(format!("it sent more than the records {first} to {last}"))
     }
 
     /// Sets the implementation that answers questions of other nodes. Only the first call has an

@@ -56,9 +56,8 @@ pub struct SegmentInfo {
     pub next: u64,
     /// Index of the record that completes the segment.
     pub end: u64,
-    /// SHA-256 over the file up to this checksum, if the segment is finished. Equal at all sites
-    /// for whole segments.
-    pub sha256: Option<[u8; 32]>,
+    /// True if the file ends with its checksum.
+    pub is_finished: bool,
 }
 
 /// The audit records of a node, as opaque bytes by log index.
@@ -73,6 +72,10 @@ pub struct Archive {
     fatal: Fatal,
     fault: Option<FaultDisk>,
     inner: Mutex<Inner>,
+    /// Held while a gap is filled. Appending does not wait for it.
+    filling: Mutex<()>,
+    /// The index of the last checkpoint, once it was looked up.
+    last_checkpoint: Mutex<Option<u64>>,
 }
 
 #[derive(Debug, Default)]
@@ -103,7 +106,15 @@ impl Archive {
         fault: Option<FaultDisk>,
     ) -> Result<Self, OpenError> {
         let inner = open::load(dir, &options, fault.as_ref())?;
-        Ok(Self { dir: dir.to_path_buf(), options, fatal, fault, inner: Mutex::new(inner) })
+        Ok(Self {
+            dir: dir.to_path_buf(),
+            options,
+            fatal,
+            fault,
+            inner: Mutex::new(inner),
+            filling: Mutex::default(),
+            last_checkpoint: Mutex::default(),
+        })
     }
 
     /// Makes `index` the next record, durably. That is 0 or 1 at the founding node. At a node that
@@ -208,7 +219,12 @@ impl Archive {
         let inner = self.inner();
         inner
             .all_segments()
-            .map(|Segment { first, next, end, sha256 }| SegmentInfo { first, next, end, sha256 })
+            .map(|Segment { first, next, end, is_finished }| SegmentInfo {
+                first,
+                next,
+                end,
+                is_finished,
+            })
             .collect()
     }
 
@@ -255,7 +271,20 @@ impl Archive {
     pub fn put_checkpoint(&self, index: u64, bytes: &[u8]) -> Result<(), ArchiveError> {
         self.fatal.check()?;
         checkpoint::put(&self.dir, index, bytes, self.fault.as_ref())
-            .map_err(|error| self.stop("writing a checkpoint", &error))
+            .map_err(|error| self.stop("writing a checkpoint", &error))?;
+
+        let mut last = self.last_checkpoint.lock().unwrap_or_else(PoisonError::into_inner);
+        *last = last.map(|last| last.max(index));
+        Ok(())
+    }
+
+    /// Returns the index of the last checkpoint. Lists all of them only once.
+    pub fn last_checkpoint(&self) -> Result<Option<u64>, ArchiveError> {
+        let mut last = self.last_checkpoint.lock().unwrap_or_else(PoisonError::into_inner);
+        if last.is_none() {
+            *last = self.checkpoints()?.pop();
+        }
+        Ok(*last)
     }
 
     /// Returns the indexes of all checkpoints in ascending order.
@@ -266,6 +295,12 @@ impl Archive {
     /// Reads the checkpoint of an index, if there is one.
     pub fn checkpoint(&self, index: u64) -> Result<Option<Vec<u8>>, ArchiveError> {
         checkpoint::get(&self.dir, index)
+    }
+
+    /// Returns the indexes of the whole segment that contains `index`.
+    pub fn segment_of(&self, index: u64) -> Range<u64> {
+        let end = self.end_of(index);
+        self.start_of(end)..end.saturating_add(1)
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {

@@ -167,6 +167,9 @@ impl From<AuditError> for Problem {
                     t!("problem-nothing-confirmed", wanted = wanted.to_string())
                 })
             }
+            AuditError::FewSigned { signed, sites } => retry_soon(ProblemKind::Starting, || {
+                t!("problem-few-signed", signed = signed, sites = sites)
+            }),
             AuditError::Failed { reason } => Self::with_detail(ProblemKind::Internal, || {
                 t!("problem-archive", reason = reason.as_str())
             }),

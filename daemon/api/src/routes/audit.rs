@@ -34,6 +34,10 @@ pub struct ExportQuery {
     /// Whether the node adds a signed manifest at the end. This makes the export a backup.
     #[serde(default)]
     manifest: bool,
+    /// Whether the backup contains only the current state, signed by a majority of sites, instead
+    /// of the history. Requires `manifest`, and allows no other parameter.
+    #[serde(default)]
+    short: bool,
     /// Index up to which the caller has verified the audit log. The export then contains only later
     /// entries, and cannot be verified on its own. Requires `chain`.
     after: Option<u64>,
@@ -83,6 +87,9 @@ pub async fn export<F: Federation>(
     if after.is_some() && (asked.from.is_some() || asked.manifest) {
         return Err(bad_query("after", || t!("problem-query-after-alone")));
     }
+    if asked.short && (!asked.manifest || asked.from.or(asked.to).is_some()) {
+        return Err(bad_query("short", || t!("problem-query-short-alone")));
+    }
 
     // A stale read is enough, so that a site without a quorum can still export its archive.
     service.read_for(&caller, Consistency::Stale).await?;
@@ -92,6 +99,7 @@ pub async fn export<F: Federation>(
         to: asked.to,
         after,
         manifest: asked.manifest,
+        short: asked.short,
     });
     let chunks = service.in_time(export).await.ok_or_else(Problem::timeout)??;
 

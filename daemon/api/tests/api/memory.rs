@@ -477,7 +477,7 @@ impl Federation for Port {
 
     async fn audit_export(
         &self,
-        ExportRange { from, to, after, manifest }: ExportRange,
+        ExportRange { from, to, after, manifest, .. }: ExportRange,
     ) -> Result<BoxStream<'static, std::io::Result<Bytes>>, AuditError> {
         if let Some(error) = self.0.faults.lock().unwrap().audit.clone() {
             return Err(error);

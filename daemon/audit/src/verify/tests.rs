@@ -465,3 +465,69 @@ fn continuation_is_valid_only_after_its_predecessor() {
     writer.record(&world.history.records[usize::try_from(head.index).unwrap()]).unwrap();
     assert!(matches!(on(&writer.finish().unwrap(), &before), Err(Bad::Unsigned { .. })));
 }
+
+/// Begins a short backup of `state`, with the signatures that some nodes gave for `signed`.
+fn short(state: &State, signed: &State, nodes: &[usize]) -> ExportWriter<Vec<u8>> {
+    let mut writer =
+        ExportWriter::from_snapshot(Vec::new(), state.genesis(), &state.head(), state.records())
+            .unwrap();
+    for (node, key) in nodes.iter().map(|at| &World::shared().nodes[*at]) {
+        let signature = key.sign(&StateSignature::message(&state_digest(signed), *node)).unwrap();
+        writer.state_signature(&StateSignature { node: *node, signature }).unwrap();
+    }
+    writer
+}
+
+fn check_short(writer: ExportWriter<Vec<u8>>) -> Result<Report, Bad> {
+    check(&writer.finish().unwrap(), any())
+}
+
+#[test]
+fn short_backup_needs_a_majority_of_sites() {
+    let (world, state) = (World::shared(), &World::shared().state);
+    let report = check_short(short(state, state, &[0, 2])).unwrap();
+    assert!(report.is_short && report.head == state.head());
+    assert_eq!(report.content_keys, [0, 2].map(|at| key_id(world.nodes[at].1.public_key())).into());
+
+    // Neither a repeated signature nor real heads replace the second site.
+    let mut alone = short(state, state, &[0, 0]);
+    world.heads[&world.last()].iter().for_each(|head| alone.head(head).unwrap());
+    assert!(matches!(check_short(alone), Err(Bad::Start { .. })));
+}
+
+#[test]
+fn short_backup_rejects_another_state_with_the_same_head() {
+    let state = &World::shared().state;
+
+    // A head does not cover the term in the header. The trailer ends with the header's hash.
+    let mut records: Vec<Vec<u8>> = state.records().collect();
+    records[0][2] += 1;
+    let header = verbund_identity::sha256(&records[0]);
+    let trailer = records.last_mut().unwrap();
+    trailer.truncate(trailer.len() - 32);
+    trailer.extend(header.0);
+
+    let mut restore = Restore::new();
+    records.iter().for_each(|record| restore.push(record).unwrap());
+    let forged = restore.finish().unwrap();
+    assert_eq!(forged.head(), state.head());
+    assert!(matches!(check_short(short(&forged, state, &[0, 1, 2])), Err(Bad::Start { .. })));
+}
+
+#[test]
+fn short_backup_cannot_be_continued() {
+    let (world, (head, state)) = (World::shared(), &World::shared().later);
+    let mut writer = short(state, state, &[0, 1]);
+    world.write_from(&mut writer, head.index + 1);
+    assert!(matches!(check_short(writer), Err(Bad::Frame { kind: RECORD, .. })));
+}
+
+#[test]
+fn hash_of_the_members_reveals_other_signers() {
+    let world = World::shared();
+    let proven = check(&world.export(), any()).unwrap().members;
+    let members = |state, nodes| check_short(short(state, state, nodes)).unwrap().members;
+
+    assert_eq!(members(&world.later.1, &[0, 1][..]), proven);
+    assert_ne!(members(world.history.at(3).unwrap(), &[0][..]), proven);
+}

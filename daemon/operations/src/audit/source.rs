@@ -21,15 +21,28 @@ use verbund_texts::t;
 
 use super::listing::{EntrySelector, Listed};
 
-/// Writes the export up to the index `to`, or up to the newest entry, as it arrives. Fails if the
-/// transfer breaks off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExportKind {
+    /// The audit log up to an index, or up to the newest entry.
+    Log { to: Option<u64> },
+    /// The whole audit log, with a manifest.
+    Backup,
+    /// The signed state, with a manifest.
+    ShortBackup,
+}
+
+/// Writes an export as it arrives. Fails if the transfer breaks off.
 pub async fn download(
     client: &Client,
-    to: Option<u64>,
-    manifest: bool,
+    kind: ExportKind,
     out: &mut impl Write,
 ) -> Result<(), Failure> {
-    copy(client.audit_export(to, manifest).await?, out).await
+    let body = match kind {
+        ExportKind::Log { to } => client.audit_export(to, false).await,
+        ExportKind::Backup => client.audit_export(None, true).await,
+        ExportKind::ShortBackup => client.short_backup().await,
+    };
+    copy(body?, out).await
 }
 
 async fn copy(mut body: hyper::body::Incoming, out: &mut impl Write) -> Result<(), Failure> {
@@ -46,15 +59,10 @@ async fn copy(mut body: hyper::body::Incoming, out: &mut impl Write) -> Result<(
 
 /// Writes a verified export to `out`, with or without the manifest of a backup. It is written to a
 /// temporary file beside `out` first, so an interrupted export leaves no partial file.
-pub async fn export(
-    client: &Client,
-    to: Option<u64>,
-    manifest: bool,
-    out: &Path,
-) -> Result<Report, Failure> {
+pub async fn export(client: &Client, kind: ExportKind, out: &Path) -> Result<Report, Failure> {
     let parent =
         out.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."));
-    let (file, report) = verified(client, to, manifest, parent).await?;
+    let (file, report) = verified(client, kind, parent).await?;
     file.as_file().sync_all()?;
     if is_free(out) && out.exists() {
         std::fs::remove_file(out)?;
@@ -66,8 +74,7 @@ pub async fn export(
 /// Returns a temporary file in `directory` with a complete and verified export.
 pub async fn verified(
     client: &Client,
-    to: Option<u64>,
-    manifest: bool,
+    kind: ExportKind,
     directory: &Path,
 ) -> Result<(NamedTempFile, Report), Failure> {
     let mut file =
@@ -80,7 +87,7 @@ pub async fn verified(
                 reason = reason
             ))
         })?;
-    download(client, to, manifest, &mut file).await?;
+    download(client, kind, &mut file).await?;
 
     let options = Options { federation: Some(client.context().federation), at_least: None };
     let report = verify(BufReader::new(file.reopen()?), &options, &AwsVerifier)
@@ -138,7 +145,7 @@ impl RecordCache {
         }
 
         let mut file = tempfile::tempfile()?;
-        download(client, None, false, &mut file).await?;
+        download(client, ExportKind::Log { to: None }, &mut file).await?;
         file.rewind()?;
 
         let options = Options { federation: Some(client.context().federation), at_least: None };

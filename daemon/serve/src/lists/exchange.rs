@@ -1,5 +1,5 @@
-//! Exchanges lists between nodes. The client shows no certificate, the server is authenticated by
-//! its anchor, and each list is signed.
+//! Exchanges lists between nodes, over their open connection if there is one. Otherwise the client
+//! dials without a certificate, which counts towards the server's limit for joining sites.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -9,25 +9,29 @@ use std::time::{Duration, Instant};
 use axum::extract::{DefaultBodyLimit, Extension, State};
 use axum::routing::post;
 use axum::{Json, Router};
+use futures::future::join_all;
 use rand::RngExt as _;
 use tokio::sync::watch;
 use verbund_identity::TrustDomain;
-use verbund_join::client::{JoinError, exchange_lists};
+use verbund_join::client::exchange_lists;
 use verbund_join::protocol::{BroughtList, JoinRefusal, ListsMessage, MAX_MESSAGE};
-use verbund_model::KeyId;
 use verbund_model::resource::Der;
+use verbund_model::{Hash, KeyId, NodeId};
 use verbund_node::NodeHandle;
-use verbund_tls::{Address, Dialer, HeldList, Pinned};
+use verbund_tls::{Dialer, HeldList};
 
 use super::Lists;
 use crate::join::Refused;
 use crate::join::limiter::Limiter;
-use crate::standing::members;
+use crate::peer_query::{PeerQuery, reachable};
+use crate::standing::contacts_of;
 
 /// Interval between two rounds with all other nodes, while no list is new here.
 const INTERVAL: Duration = Duration::from_secs(5 * 60);
-/// Interval between two rounds while some node cannot be reached.
+/// Interval between two attempts to reach a node.
 const RETRY_DELAY: Duration = Duration::from_secs(15);
+/// Time limit for an exchange over an open connection.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Limits for the requests in a time window, per address and in total.
 const WINDOW: Duration = Duration::from_secs(10);
 const PER_ADDRESS: u32 = 50;
@@ -65,16 +69,20 @@ async fn answer(
         admitted.map_err(|left| JoinRefusal::TooMany { seconds: left.as_secs() + 1 })?;
     }
 
+    let reply = reply(&answering.lists, &message);
+    Ok(Json(reply.map_err(|reason| JoinRefusal::Malformed { reason })?))
+}
+
+/// Adds the lists of a message, and returns those that its sender lacks.
+pub fn reply(lists: &Lists, message: &ListsMessage) -> Result<ListsMessage, String> {
     if message.lists.len() > MAX_LISTS || message.held.len() > MAX_LISTS {
-        return Err(Refused(JoinRefusal::Malformed {
-            reason: format!("too many lists; at most {MAX_LISTS} are allowed"),
-        }));
+        return Err(format!("too many lists; at most {MAX_LISTS} are allowed"));
     }
 
     for brought in &message.lists {
-        take(&answering.lists, brought);
+        take(lists, brought);
     }
-    Ok(Json(missing(&answering.lists.all(), &message.held)))
+    Ok(missing(&lists.all(), &message.held))
 }
 
 fn take(lists: &Lists, brought: &BroughtList) {
@@ -117,65 +125,134 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    /// Exchanges lists with every node that accepts connections, at once when a list is new here,
-    /// else at intervals. Returns on `stop`.
+    /// Exchanges lists with every node, at once when a list is new here, else at intervals. Returns
+    /// on `stop`.
     pub async fn run(self, mut stop: watch::Receiver<bool>) {
-        let mut changed = self.lists.subscribe();
-        loop {
-            changed.mark_unchanged();
-            let all = self.round().await;
-            let pause = if all { INTERVAL } else { RETRY_DELAY }
-                .mul_f64(rand::rng().random_range(0.75..1.25));
-            tokio::select! {
-                () = tokio::time::sleep(pause) => {}
-                // This never fails, because `lists` holds the sender.
-                _ = changed.changed() => {}
-                _ = stop.wait_for(|stop| *stop) => return,
-            }
+        let others = || {
+            let (state, _) = self.node.read_stale();
+            let all = state.active_nodes().map(|(node, _)| node.value.id);
+            all.filter(|node| *node != self.node.id()).collect()
+        };
+        tokio::select! {
+            () = repeat(self.lists.subscribe(), others, |due| self.round(due)) => {}
+            _ = stop.wait_for(|stop| *stop) => {}
         }
     }
 
-    /// Returns true if every site that accepts connections was reached.
-    async fn round(&self) -> bool {
-        let me = self.node.id();
-        let (state, _) = self.node.read_stale();
-        let mut failed = BTreeSet::new();
-        let mut reached = BTreeSet::new();
+    /// Exchanges lists with these nodes, and returns those that were not reached.
+    async fn round(&self, due: BTreeSet<NodeId>) -> BTreeSet<NodeId> {
+        let (connected, digest) = (reachable(&self.node), self.lists.digest());
+        let each = due.into_iter().map(async |peer| {
+            let asked = tokio::time::timeout(ANSWER_TIMEOUT, self.ask(peer, digest));
+            let is_done = connected.contains(&peer) && matches!(asked.await, Ok(Ok(())));
+            (!is_done && !self.dial(peer).await).then_some(peer)
+        });
+        join_all(each).await.into_iter().flatten().collect()
+    }
 
-        for (site, addresses, pinned) in members(&state, me) {
-            // A site may have several anchors, of which its node shows one.
-            let place = (site, addresses.clone());
-            if reached.contains(&place) {
-                continue;
-            }
-            match self.meet(&addresses, &pinned).await {
-                Ok(()) => {
-                    failed.remove(&place);
-                    reached.insert(place);
-                }
+    /// Exchanges lists over the open connection, unless the peer's have the same `digest`.
+    async fn ask(&self, peer: NodeId, digest: Hash) -> Result<(), verbund_node::NoAnswer> {
+        let theirs: Hash = PeerQuery::ListsDigest {}.ask(&self.node, peer).await?;
+        if theirs == digest {
+            return Ok(());
+        }
+        self.meet(|message| async move { PeerQuery::Lists(message).ask(&self.node, peer).await })
+            .await
+    }
+
+    /// Exchanges lists over a new connection. Returns true if that succeeded.
+    async fn dial(&self, peer: NodeId) -> bool {
+        // A site may have several anchors, of which its node shows one.
+        let ways = contacts_of(&self.node.read_stale().0, |node| node == peer);
+        for (site, addresses, pinned) in &ways {
+            let send = |message| async move {
+                exchange_lists(&self.dialer, addresses, pinned, &message).await
+            };
+            match self.meet(send).await {
+                Ok(()) => return true,
                 Err(error) => {
-                    tracing::debug!(site = %place.0, %error, "cannot exchange revocation lists with a site; retrying");
-                    failed.insert(place);
+                    tracing::debug!(%site, %error, "cannot exchange revocation lists with a site; retrying")
                 }
             }
         }
-
-        failed.is_empty()
+        false
     }
 
-    async fn meet(&self, addresses: &[Address], pinned: &Pinned) -> Result<(), JoinError> {
+    async fn meet<E, F: Future<Output = Result<ListsMessage, E>>>(
+        &self,
+        send: impl Fn(ListsMessage) -> F,
+    ) -> Result<(), E> {
         // The first response shows what the other node has. What it lacks is sent with the second
         // request.
         let asking =
             ListsMessage { lists: Vec::new(), ..missing(&self.lists.all(), &BTreeMap::new()) };
-        let reply = exchange_lists(&self.dialer, addresses, pinned, &asking).await?;
+        let reply = send(asking).await?;
         for brought in reply.lists.iter().take(MAX_LISTS) {
             take(&self.lists, brought);
         }
         let telling = missing(&self.lists.all(), &reply.held);
         if !telling.lists.is_empty() {
-            exchange_lists(&self.dialer, addresses, pinned, &telling).await?;
+            send(telling).await?;
         }
         Ok(())
+    }
+}
+
+/// Runs a `round` with all `others` after each change and at intervals. In between, retries only the
+/// nodes that the last round returned. Never returns.
+async fn repeat<F: Future<Output = BTreeSet<NodeId>>>(
+    mut changed: watch::Receiver<u64>,
+    others: impl Fn() -> BTreeSet<NodeId>,
+    round: impl Fn(BTreeSet<NodeId>) -> F,
+) {
+    let about =
+        |pause: Duration| tokio::time::sleep(pause.mul_f64(rand::rng().random_range(0.75..1.25)));
+    loop {
+        changed.mark_unchanged();
+        let mut failed = round(others()).await;
+
+        let retries = async {
+            while !failed.is_empty() {
+                about(RETRY_DELAY).await;
+                failed = round(std::mem::take(&mut failed)).await;
+            }
+            std::future::pending().await
+        };
+        tokio::select! {
+            () = retries => {}
+            () = about(INTERVAL) => {}
+            // This never fails, because `Lists` holds the sender.
+            _ = changed.changed() => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_the_failed_node_is_retried() {
+        let (lists, calls) = (watch::Sender::new(0), Mutex::new([0; 2]));
+        let round = |due: BTreeSet<NodeId>| {
+            due.iter().for_each(|node| calls.lock().unwrap()[node.0 as usize] += 1);
+            std::future::ready([NodeId(1)].into())
+        };
+
+        let check = async {
+            tokio::time::sleep(INTERVAL / 2).await;
+            assert!(matches!(*calls.lock().unwrap(), [1, 8..]), "{calls:?}");
+
+            lists.send_replace(1);
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            assert_eq!(calls.lock().unwrap()[0], 2, "a new list must go to all nodes at once");
+
+            tokio::time::sleep(INTERVAL.mul_f64(1.3)).await;
+            assert_eq!(calls.lock().unwrap()[0], 3, "retries must not delay the next round");
+        };
+        tokio::select! {
+            () = repeat(lists.subscribe(), || [NodeId(0), NodeId(1)].into(), round) => {}
+            () = check => {}
+        }
     }
 }

@@ -228,6 +228,7 @@ help-audit-export_to = Letzter Index des Exports (Vorgabe: der neueste Prüfpunk
 help-audit-verify = Einen Export ohne Netz prüfen, allein anhand des Exports
 help-audit-verify_file = Datei mit dem Export.
 help-audit-verify_federation = Kennung, die der Verbund im Export haben muss.
+help-audit-verify_members = Hash, den die Mitglieder am Ende des Exports haben müssen.
 help-audit-verify_at-least = Log-Index, den der Export erreichen muss.
 help-audit-verify_max-age = Höchstalter des signierten Kopfs, etwa 7d.
 help-network = Verbindungen zeigen und prüfen, die dieser Knoten braucht

@@ -228,6 +228,7 @@ help-audit-export_to = Last index of the export (default: the newest checkpoint)
 help-audit-verify = Verify an export offline, with nothing but the export
 help-audit-verify_file = File with the export.
 help-audit-verify_federation = Id that the federation in the export must have.
+help-audit-verify_members = Hash that the members at the end of the export must have.
 help-audit-verify_at-least = Log index that the export must reach.
 help-audit-verify_max-age = Maximum age of the signed head, such as 7d.
 help-network = Show and check the connections that this node needs

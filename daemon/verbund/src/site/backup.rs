@@ -1,5 +1,5 @@
 //! `verbund backup`: creates, verifies and restores backups. A backup contains the replicated state
-//! with the audit log that led to it.
+//! with the audit log that led to it. A short one contains only the state.
 
 mod restore;
 
@@ -9,6 +9,7 @@ use clap::Subcommand;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
+use verbund_operations::audit::ExportKind;
 use verbund_site::backup::check_manifest;
 use verbund_texts::t;
 
@@ -22,6 +23,8 @@ pub enum BackupCommand {
     Create {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
+        #[arg(long)]
+        short: bool,
     },
     Verify(AuditVerify),
     Restore(Box<BackupRestore>),
@@ -29,15 +32,19 @@ pub enum BackupCommand {
 
 pub async fn run(app: &App, command: BackupCommand) -> Result<Exit, Failure> {
     match command {
-        BackupCommand::Create { out } => create(app, &out).await,
+        BackupCommand::Create { out, short } => create(app, &out, short).await,
         BackupCommand::Verify(args) => verify(app, &args),
         BackupCommand::Restore(args) => restore::run(app, *args).await,
     }
 }
 
-async fn create(app: &App, out: &Path) -> Result<Exit, Failure> {
-    let report = fetch(app, out, None, true).await?;
+async fn create(app: &App, out: &Path, short: bool) -> Result<Exit, Failure> {
+    let kind = if short { ExportKind::ShortBackup } else { ExportKind::Backup };
+    let report = fetch(app, out, kind).await?;
     show_beside(app, out, &report)?;
+    if short {
+        say(&t!("backup-keep-members", members = report.members.to_string()));
+    }
     say(&t!("backup-keys-too"));
     Ok(Exit::Ok)
 }

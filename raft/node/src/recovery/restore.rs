@@ -54,7 +54,8 @@ pub struct Restoring {
     dir: PathBuf,
     store: Store,
     node: RestoreAs,
-    members: StoredMembership,
+    /// The members in the last record that changed them.
+    members: Option<StoredMembership>,
 }
 
 impl Restoring {
@@ -67,7 +68,7 @@ impl Restoring {
             marked.map_err(|source| RestoreError::Io { path: dir.to_owned(), source })?;
         }
         let store = Store::create(dir, header, StoreOptions::default())?;
-        Ok(Self { dir: dir.to_owned(), store, node, members: StoredMembership::default() })
+        Ok(Self { dir: dir.to_owned(), store, node, members: None })
     }
 
     fn io(&self) -> impl FnOnce(io::Error) -> RestoreError + use<> {
@@ -94,7 +95,7 @@ impl Restoring {
         {
             let at = codec::log_id(record.at.term, record.at.node, record.at.index);
             self.members =
-                StoredMembership::new(Some(at), from_machine(membership).map_err(self.io())?);
+                Some(StoredMembership::new(Some(at), from_machine(membership).map_err(self.io())?));
         }
         Ok(())
     }
@@ -103,11 +104,23 @@ impl Restoring {
         Ok(self.store.archive().put_checkpoint(index, &proto::json(&heads))?)
     }
 
+    /// Returns Raft's members. Only the state has them if the backup begins after their last change.
+    fn members(&self, state: &State) -> Result<StoredMembership, RestoreError> {
+        if let Some(members) = &self.members {
+            return Ok(members.clone());
+        }
+        let (members, at) = state.membership();
+        let at = codec::log_id(at.term, at.node, at.index);
+        Ok(StoredMembership::new(Some(at), from_machine(members).map_err(self.io())?))
+    }
+
     /// Adds the state after the last record, and closes the store.
     pub fn finish(self, state: &State) -> Result<(), RestoreError> {
         let at = state.applied();
         let last = codec::log_id(at.term, at.node, at.index);
-        let meta = SnapshotMeta { last_log_id: Some(last), last_membership: self.members.clone() };
+        let meta = SnapshotMeta { last_log_id: Some(last), last_membership: self.members(state)? };
+        // A short backup has no records.
+        self.store.archive().start_at(at.index + 1)?;
         self.store.archive().sync()?;
         let snapshot = Snapshot { meta, snapshot: Arc::new(state.clone()) };
         image::write(self.store.image(), None, &snapshot)

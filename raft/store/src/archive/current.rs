@@ -29,8 +29,8 @@ pub(super) struct Current {
     /// Number of bytes written to the file.
     written: u64,
     hash: Sha256,
-    /// The final checksum, once it was added to the buffer.
-    sealed: Option<[u8; 32]>,
+    /// True once the final checksum was added to the buffer.
+    is_sealed: bool,
     /// True until the file's name is durable in its directory.
     unlisted: bool,
 }
@@ -67,7 +67,7 @@ impl Current {
             buffer: Vec::new(),
             written: 0,
             hash: Sha256::new(),
-            sealed: None,
+            is_sealed: false,
             unlisted: true,
         };
 
@@ -114,12 +114,12 @@ impl Current {
 
     /// Adds end mark and checksum to a complete segment. Later calls only flush.
     pub(super) fn seal(&mut self) -> Result<(), ArchiveError> {
-        if self.sealed.is_none() {
+        if !self.is_sealed {
             self.put(&FINISHED.to_le_bytes());
             let sha256: [u8; 32] = self.hash.clone().finish();
             self.buffer.reserve(TRAILER);
             self.buffer.extend_from_slice(&sha256);
-            self.sealed = Some(sha256);
+            self.is_sealed = true;
         }
         self.flush()
     }
@@ -130,7 +130,7 @@ impl Current {
 
     /// Renames a sealed and synced segment to its final name.
     pub(super) fn publish(&self) -> Result<Segment, ArchiveError> {
-        let segment = Segment { sha256: self.sealed, ..self.segment() };
+        let segment = Segment { is_finished: self.is_sealed, ..self.segment() };
         let path = self.dir.join(segment.name());
         fs::rename(&self.path, &path).map_err(ArchiveError::io("naming", &path))?;
         Ok(segment)
@@ -151,7 +151,7 @@ impl Current {
 
     pub(super) fn segment(&self) -> Segment {
         let next = self.first + self.offsets.len() as u64;
-        Segment { first: self.first, next, end: self.end, sha256: None }
+        Segment { first: self.first, next, end: self.end, is_finished: false }
     }
 
     /// Closes the file without finishing the segment.

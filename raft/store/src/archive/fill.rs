@@ -2,6 +2,7 @@
 //! instead of log entries.
 
 use std::ops::Range;
+use std::sync::PoisonError;
 
 use super::current::Current;
 use super::{Archive, ArchiveError};
@@ -27,6 +28,7 @@ impl Archive {
     /// [`ArchiveError::OutOfOrder`] if they do not lie within a gap. Then nothing was added.
     pub fn fill(&self, first: u64, records: &[Vec<u8>]) -> Result<(), ArchiveError> {
         self.fatal.check()?;
+        let _filling = self.filling.lock().unwrap_or_else(PoisonError::into_inner);
         let next = first + records.len() as u64;
         let gaps = self.gaps();
         if !gaps.iter().any(|gap| gap.start <= first && next <= gap.end) {
@@ -49,7 +51,6 @@ impl Archive {
     /// Writes records that belong to one segment to a separate file.
     fn put_part(&self, first: u64, records: &[Vec<u8>]) -> Result<(), ArchiveError> {
         let end = self.end_of(first);
-        let mut inner = self.inner();
         let mut part = Current::create_as(&self.dir, PART, first, end)?;
         for record in records {
             part.push(record)?;
@@ -71,7 +72,7 @@ impl Archive {
                 .map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
             part.into_segment()
         };
-        inner.segments.insert(segment.key(), segment);
+        self.inner().segments.insert(segment.key(), segment);
         Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Opens the archive: finds the segments, and removes an incomplete last record.
 
-use std::fs::{self, File};
-use std::io::{self, Read, Seek, SeekFrom};
+use std::fs;
+use std::io;
 use std::path::Path;
 
 use super::current::Current;
@@ -28,7 +28,8 @@ pub(super) fn load(
     let last = files.iter().map(|(first, end, finished)| (*end, *first, *finished)).max();
     for (first, end, finished) in files {
         let segment = if finished {
-            finished_segment(dir, first, end)?
+            // The file is not opened, so that a long history does not delay the start.
+            Segment { first, next: end + 1, end, is_finished: true }
         } else {
             unfinished(dir, first, end)?
         };
@@ -50,7 +51,7 @@ pub(super) fn load(
     };
     inner.next = Some(last.next);
     inner.durable = last.next;
-    if last.sha256.is_none() {
+    if !last.is_finished {
         inner.segments.remove(&last.key());
         rewrite(&mut inner, dir, &last, fault)?;
     }
@@ -75,22 +76,9 @@ fn list(dir: &Path) -> Result<Vec<(u64, u64, bool)>, OpenError> {
     Ok(found)
 }
 
-fn finished_segment(dir: &Path, first: u64, end: u64) -> Result<Segment, OpenError> {
-    let mut segment = Segment { first, next: end + 1, end, sha256: Some([0; 32]) };
-    let path = dir.join(segment.name());
-    let mut sha256 = [0; 32];
-    let read = File::open(&path).and_then(|mut file| {
-        file.seek(SeekFrom::End(-32))?;
-        file.read_exact(&mut sha256)
-    });
-    read.map_err(OpenError::io("reading", path))?;
-    segment.sha256 = Some(sha256);
-    Ok(segment)
-}
-
 /// Counts the complete records of an unfinished segment.
 fn unfinished(dir: &Path, first: u64, end: u64) -> Result<Segment, OpenError> {
-    let mut segment = Segment { first, next: first, end, sha256: None };
+    let mut segment = Segment { first, next: first, end, is_finished: false };
     let path = dir.join(segment.name());
     each_complete_record(&path, |_| Ok(())).map(|count| segment.next = first + count)?;
     Ok(segment)

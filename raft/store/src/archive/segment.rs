@@ -30,8 +30,7 @@ pub(super) struct Segment {
     pub(super) first: u64,
     pub(super) next: u64,
     pub(super) end: u64,
-    /// Checksum of a finished segment.
-    pub(super) sha256: Option<[u8; 32]>,
+    pub(super) is_finished: bool,
 }
 
 impl Segment {
@@ -45,7 +44,7 @@ impl Segment {
     }
 
     pub(super) fn name(&self) -> String {
-        name(self.first, self.end, self.sha256.is_some())
+        name(self.first, self.end, self.is_finished)
     }
 }
 

@@ -76,7 +76,7 @@ fn records_are_in_order_across_segments_and_restarts() {
     store.archive().sync().unwrap();
     assert_eq!(store.archive().archived_upto(), Some(29));
     let ends: Vec<_> =
-        store.archive().segments().iter().map(|s| (s.first, s.next, s.sha256.is_some())).collect();
+        store.archive().segments().iter().map(|s| (s.first, s.next, s.is_finished)).collect();
     assert_eq!(ends, [(0, 1, true), (1, 9, true), (9, 17, true), (17, 25, true), (25, 30, false)]);
     let segments = store.archive().segments();
     store.close().unwrap();
@@ -319,6 +319,7 @@ fn retention_removes_whole_segments_but_never_the_last() {
     store.archive().retain_from(1000).unwrap();
     assert_eq!(read(store.archive(), 17..99), (17..25).collect::<Vec<_>>());
     assert_eq!(store.archive().checkpoints().unwrap(), [16, 24]);
+    assert_eq!(store.archive().last_checkpoint().unwrap(), Some(24));
 
     drop(store);
     let store = open_small(dir.path());

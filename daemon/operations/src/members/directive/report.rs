@@ -14,7 +14,7 @@ use verbund_model::Hash;
 use verbund_texts::t;
 
 use crate::audit::exclusion::{self, Exclusion};
-use crate::audit::{download, failure};
+use crate::audit::{ExportKind, download, failure};
 use crate::documents::prefix::HashPrefix;
 
 /// How long to wait until a majority of sites has signed a new record.
@@ -47,7 +47,7 @@ impl Report {
         let view = held(client, wanted).await?;
         let named = view.as_ref().map_or_else(|| wanted.to_owned(), |view| view.hash.to_string());
         let mut file = tempfile::tempfile()?;
-        download(client, None, false, &mut file).await?;
+        download(client, ExportKind::Log { to: None }, &mut file).await?;
         file.rewind()?;
         let options = Options { federation: Some(client.context().federation), at_least: None };
         // Verifying a long log takes a while, and the page must keep answering.

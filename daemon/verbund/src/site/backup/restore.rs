@@ -4,13 +4,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use verbund_audit::Options;
+use verbund_audit::{Anchored, Options};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_keys::SiteKeys;
-use verbund_model::FederationId;
 use verbund_model::resource::Address;
+use verbund_model::{FederationId, Hash};
 use verbund_node::RestoreAs;
 use verbund_site::backup::Backup;
 use verbund_site::local_site::keys_directory;
@@ -35,6 +35,8 @@ pub struct BackupRestore {
     pub found: bool,
     #[arg(long, value_name = "HASH")]
     pub federation: Option<FederationId>,
+    #[arg(long, value_name = "HASH")]
+    pub members: Option<Hash>,
     #[arg(long = "address", value_name = "ADDRESS")]
     pub addresses: Vec<Address>,
     #[command(flatten)]
@@ -53,13 +55,23 @@ pub async fn run(app: &App, mut args: BackupRestore) -> Result<Exit, Failure> {
     }
 }
 
+/// Reads the backup, and checks that it comes from the federation's real sites.
+fn read(args: &BackupRestore, federation: Option<FederationId>) -> Result<Backup, Failure> {
+    let backup = Backup::read(&args.backup, &Options { federation, at_least: None })?;
+    backup.check_origin(&args.ca_dir, args.members)?;
+
+    if let Anchored::Head(head) = backup.report.anchored
+        && !backup.report.is_short
+    {
+        say(&format!("{}: {}", t!("warning-prefix"), t!("audit-anchor-head", index = head.index)));
+    }
+    Ok(backup)
+}
+
 /// Adds a node to a running federation. It starts with the data of the backup.
 async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let backup = Backup::read(
-        &args.backup,
-        &Options { federation: Some(client.context().federation), at_least: None },
-    )?;
+    let backup = read(&args, Some(client.context().federation))?;
     let site = SiteKeys::trust_domain_of(&keys_directory(&args.ca_dir))?.site;
     let BackupRestore { data_dir, ca_dir, addresses, config, .. } = args;
     let config = config.file.as_deref();
@@ -74,8 +86,7 @@ async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
 
 /// Restores the site's node under its old id, if only backups are left of the federation.
 fn found(app: &App, args: &BackupRestore) -> Result<Exit, Failure> {
-    let backup =
-        Backup::read(&args.backup, &Options { federation: args.federation, at_least: None })?;
+    let backup = read(args, args.federation)?;
     let node = backup.survive(&args.ca_dir, &args.data_dir)?;
     show(app, &backup.report)?;
     tell_next(&args.data_dir, args.config.file.as_deref());
