@@ -3,7 +3,8 @@
 
 pub mod clusters;
 pub mod directives;
-pub mod recovery;
+pub mod history;
+mod recovery;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use serde_json::Value;
-use verbund_kit::{Federation, Settings, until_async};
+use verbund_kit::{Federation, Operator, Settings, UserCli, until_async};
 
 /// How long automatic changes may take on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(120);
@@ -169,4 +169,99 @@ async fn longest_backup_founds_the_next_generation() {
             .await
             .unwrap();
     assert_eq!(plan["answered"][0]["lastDirective"][0], 1, "{plan}");
+}
+
+/// Creates a short backup that so many sites have signed, and returns its path. On a busy machine,
+/// a site may answer too late.
+fn short_backup(cli: &UserCli, site: &str, name: &str, signers: usize) -> String {
+    let is_signed = |out: &String| {
+        let report = cli.json(&["--context", site, "backup", "create", "--short", "--out", out]);
+        let report = report.unwrap();
+        assert_eq!(report["records"], 0, "{report}");
+        report["signedBy"].as_array().unwrap().len() == signers
+    };
+    let mut files = (0..5).map(|attempt| cli.text(&format!("{name}.{attempt}")));
+    files.find(is_signed).expect("a running site does not sign")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn short_backup_founds_the_next_generation() {
+    let mut federation = Federation::of(3, Settings::default()).await.unwrap();
+    federation.note_every_site().unwrap();
+    let cli = federation.cli.clone();
+    write(&federation, 0, "auditor");
+    let file = short_backup(&cli, "s1", "short", 3);
+
+    federation.sites[1..].iter_mut().try_for_each(verbund_kit::Site::kill).unwrap();
+    let alone =
+        ["--context", "s1", "--deadline", "5s", "backup", "create", "--short", "--out", "-"];
+    let said = cli.say(&alone).unwrap();
+    assert!(said.out.is_empty() && said.err.contains("only 1 of 3"), "{said:?}");
+
+    // The second site has signed the first one's backup, so it needs no hash of the members.
+    federation.sites[0].kill().unwrap();
+    restore(&federation, 1, &file);
+    federation.sites[1].launch(&cli).unwrap();
+    until_async("the end of the backup", TIMEOUT, || async { federation.recover_plan(1) })
+        .await
+        .unwrap();
+
+    let absent = ["s1=destroyed".to_owned(), "s3=destroyed".to_owned()];
+    let (_, directive) = federation.draw_recovery(&absent, &[]).unwrap();
+    let said = federation.hand_in(1, &directive, "60s").unwrap();
+    let founded = || async {
+        let status = federation.status(1)?;
+        ensure!(status["federation"]["generation"] == 1 && !status["leader"].is_null(), "{said:?}");
+        Ok(())
+    };
+    until_async("the next generation", TIMEOUT, founded).await.unwrap();
+    assert!(bindings(&federation, 1).contains("auditor"));
+
+    // Another site returns, and can back up although no node has the earlier history.
+    federation.return_as_new(0, 1).await.unwrap();
+    backup(&federation, 0, "later", applied(&federation, 1)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn node_from_a_short_backup_copies_the_history() {
+    let mut federation = Federation::of(3, Settings::default()).await.unwrap();
+    let (cli, id) = (federation.cli.clone(), federation.id.to_string());
+    let writer = federation.new_provider("writer").unwrap();
+    let writer = Operator::of(&federation, writer, 0).await.unwrap();
+
+    // All sites sign the same state while the log grows.
+    let creator = cli.clone();
+    let busy = std::thread::spawn(move || short_backup(&creator, "s2", "busy", 3));
+    for first in (0..).step_by(10).take_while(|_| !busy.is_finished()) {
+        federation.write_history(&writer, first..first + 10).await.unwrap();
+    }
+    let signed = busy.join().unwrap();
+
+    // A whole backup proves the members of a short one.
+    let (whole, _) = backup(&federation, 0, "whole", applied(&federation, 0)).await;
+    let proven = cli.json(&["backup", "verify", &whole, "--federation", &id]).unwrap();
+    let (members, other) = (proven["members"].as_str().unwrap(), "0".repeat(64));
+
+    federation.sites[2].kill().unwrap();
+    let unsigned = short_backup(&cli, "s1", "without-s3", 2);
+    let (keys, to) = (federation.sites[2].data_dir().display().to_string(), cli.text("practice"));
+    let verify = ["backup", "verify", &unsigned, "--federation", &id];
+    let restore = ["backup", "restore", &unsigned, "--federation", &id, "--found"];
+    let restore = [&restore[..], &["--ca-dir", &keys, "--data-dir", &to]].concat();
+    for command in [&verify[..], &restore] {
+        let said = cli.say(command).unwrap();
+        assert!(said.code != 0 && said.err.contains("could be invented"), "{said:?}");
+        let said = cli.say(&[command, &["--members", &other]].concat()).unwrap();
+        assert!(said.code != 0 && said.err.contains(&other), "{said:?}");
+
+        assert!(!std::path::Path::new(&to).exists());
+        cli.run(&[command, &["--members", members]].concat()).unwrap();
+    }
+
+    federation.return_from_backup(2, 0, &signed).await.unwrap();
+    let (own, _) = backup(&federation, 2, "own", applied(&federation, 0)).await;
+    let report = cli.json(&["backup", "verify", &own, "--federation", &id]).unwrap();
+    assert_eq!(report["anchoredTo"], "genesis");
 }

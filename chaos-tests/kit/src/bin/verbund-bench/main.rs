@@ -4,6 +4,7 @@
 mod comparison;
 mod exclusion;
 mod failover;
+mod history;
 mod page;
 mod scale;
 mod state;
@@ -30,6 +31,7 @@ enum Benchmark {
     Failover(failover::Options),
     Exclusion(exclusion::Options),
     Scale(scale::Options),
+    History(history::Options),
     Page(page::Options),
     State(state::Options),
 }
@@ -42,6 +44,7 @@ async fn main() -> ExitCode {
         Benchmark::Failover(_) => "verbund-bench-failover",
         Benchmark::Exclusion(_) => "verbund-bench-exclusion",
         Benchmark::Scale(_) => "verbund-bench-scale",
+        Benchmark::History(_) => "verbund-bench-history",
         Benchmark::Page(_) => "verbund-bench-page",
         Benchmark::State(_) => "verbund-bench-state",
     };
@@ -51,6 +54,7 @@ async fn main() -> ExitCode {
         Benchmark::Failover(options) => failover::measure(options, directory).await,
         Benchmark::Exclusion(options) => exclusion::measure(options, directory).await,
         Benchmark::Scale(options) => scale::measure(options, directory).await,
+        Benchmark::History(options) => history::measure(options, directory).await,
         Benchmark::Page(options) => page::measure(options, directory).await,
         Benchmark::State(options) => state::measure(options, directory).await,
     };
