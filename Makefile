@@ -173,7 +173,7 @@ test-cluster: kubernetes helm
 	@.ci/test cluster $(ONLY)
 
 test-long: $(call full,system-programs kubernetes)
-	$(need) openssl
+	$(need) openssl faketime
 	@.ci/test long $(ONLY)
 	$(if $(ONLY),,RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --quiet)
 

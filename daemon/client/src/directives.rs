@@ -9,12 +9,14 @@ use verbund_api::ProblemKind;
 use verbund_api::port::{DirectiveView, Drawn, LogEndView, WantedExclusion};
 use verbund_machine::Impact;
 use verbund_model::SiteName;
-use verbund_model::resource::{Organisation, Site};
+use verbund_model::resource::{NewRoot, Organisation, Site};
 use verbund_model::view::Kind;
 use verbund_texts::t;
+use verbund_tls::Pin;
 
 use super::read::escape;
-use super::{ApiError, Client, Http, from_resource};
+use super::{ApiError, Client, Http, Routes, from_resource};
+use crate::context::Context;
 use crate::failure::Failure;
 
 const LIVE: &str = "/v1/directives/live";
@@ -71,6 +73,22 @@ impl Client {
         each.into_iter()
             .map(|(site, routes)| SiteEndpoint { site, http: Http::new(Arc::new(routes), None) })
             .collect()
+    }
+
+    /// Like [`Client::endpoints`], but identifies some sites by their new roots, because the ones
+    /// in the context have expired.
+    pub fn endpoints_with(&self, roots: &[NewRoot]) -> Result<Vec<SiteEndpoint>, Failure> {
+        let mut all = self.endpoints();
+        for NewRoot { site, certificate, .. } in roots {
+            let (pin, addresses) =
+                (Pin::of_certificate(&certificate.0)?.0, self.context.last_addresses(site));
+            let routes = Routes::pinned(&Context { pin, addresses, ..self.context.clone() });
+
+            let site = Some(site.clone());
+            all.retain(|other| other.site != site);
+            all.push(SiteEndpoint { site, http: Http::new(Arc::new(routes), None) });
+        }
+        Ok(all)
     }
 
     /// Returns the directive of an exclusion, and its effects. Uses the state that the site has,

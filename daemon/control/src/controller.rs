@@ -34,6 +34,12 @@ const MAX_RETRY_DELAY: Duration = Duration::from_millis(500);
 /// Delay before a directive that apply refused is submitted again.
 const REFUSED_RETRY_DELAY: Duration = Duration::from_secs(300);
 
+/// A key that should have been removed this many milliseconds ago shows that the federation was
+/// off, or that the clocks are wrong.
+const OVERDUE: u64 = 24 * 60 * 60 * 1000;
+/// How long such a key stays, because a repair may need its signature.
+const REPRIEVE: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+
 /// When to try a failed task again.
 #[derive(Clone, Copy)]
 struct Retry {
@@ -62,6 +68,8 @@ pub struct Controller<P> {
     due_at: Instant,
     search: Search,
     departures: Departures,
+    /// When this process first found a coordinator's key overdue.
+    overdue_since: Option<Instant>,
 }
 
 impl<P: Port> Controller<P> {
@@ -73,6 +81,7 @@ impl<P: Port> Controller<P> {
             due_at: Instant::now(),
             search: Search::default(),
             departures: Departures::default(),
+            overdue_since: None,
         }
     }
 
@@ -141,7 +150,7 @@ impl<P: Port> Controller<P> {
             return Vec::new();
         }
         let clock = self.port.now().max(state.time());
-        let mut others = coordinators(state, clock);
+        let mut others = self.coordinators(state, now);
         others.extend(ended_suspensions(state, clock));
         others.extend(state.has_month_to_close(clock).then_some(Task::CloseMonth));
         let unheard = state.due_confirmation(clock, |cluster| asks(observations, cluster));
@@ -157,6 +166,21 @@ impl<P: Port> Controller<P> {
         self.due_at = Instant::now()
             + if self.search.is_behind() { BUSY_SEARCH_INTERVAL } else { SEARCH_INTERVAL };
         due.into_iter().map(Task::Replan).chain(others).collect()
+    }
+
+    /// Returns the due changes of coordinators. They are permanent, so a log whose time is ahead
+    /// does not make them due.
+    fn coordinators(&mut self, state: &State, now: Instant) -> Vec<Task> {
+        let clock = self.port.now();
+        let is_overdue =
+            state.coordinators().any(|life| clock.saturating_sub(life.leaves) > OVERDUE);
+        self.overdue_since = is_overdue.then(|| self.overdue_since.unwrap_or(now));
+
+        let mut due = coordinators(state, clock);
+        if self.overdue_since.is_some_and(|since| now < since + REPRIEVE) {
+            due.retain(|task| !matches!(task, Task::Retire(_)));
+        }
+        due
     }
 
     async fn carry_out(&self, task: &Task, observations: &LocalObservations) -> Result<(), Said> {

@@ -22,6 +22,7 @@ pub mod organisation;
 pub mod policy;
 pub mod proposal;
 pub mod recovery;
+pub mod repair;
 pub mod review;
 pub mod sign_in;
 pub mod site;

@@ -195,6 +195,19 @@ pub fn stops_writes(status: &Status, site: &SiteStatus) -> bool {
         && (status.quorum.reachable as usize).saturating_sub(votes) < status.quorum.needed as usize
 }
 
+/// Returns how many sites answer with a node that `counts`, and how many a starting voter needs.
+#[must_use]
+pub fn site_quorum(
+    status: &Status,
+    counts: impl Fn(verbund_model::NodeId) -> bool,
+) -> (usize, usize) {
+    let sites = status.sites.iter().filter(|site| !site.nodes.is_empty());
+    let answers =
+        |site: &&SiteStatus| site.nodes.iter().any(|one| counts(one.node) && status.answers(one));
+
+    (sites.clone().filter(answers).count(), sites.count() / 2 + 1)
+}
+
 /// Returns an exclusion that waits for the reader's signature. Until that is decided, not all is
 /// well.
 #[must_use]

@@ -7,7 +7,7 @@ use verbund_identity::{Envelope, Statement, key_id};
 use verbund_keys::Signer;
 use verbund_model::resource::Millis;
 use verbund_model::{Accepted, Command, FederationId, KeyId, Outcome, Refusal};
-use verbund_node::{Clock as _, NodeHandle, SubmitError, SystemClock};
+use verbund_node::{NodeHandle, SubmitError};
 
 /// Time within which a command must be applied.
 const VALID: Millis = 60_000;
@@ -68,7 +68,7 @@ impl NodeAuthor {
     /// Returns the number of a session and its next sequence number.
     async fn take_number(&self) -> Result<(u64, u64), AuthorError> {
         let mut held = self.session.lock().await;
-        let session = match held.filter(|session| session.until > SystemClock.now() + LEAST_LIFE) {
+        let session = match held.filter(|session| session.until > self.node.time() + LEAST_LIFE) {
             Some(session) => session,
             None => self.open().await?,
         };
@@ -98,7 +98,7 @@ impl NodeAuthor {
             (self.federation, state.federation().value.generation),
             self.key,
             (session, sequence),
-            state.time().max(SystemClock.now()) + VALID,
+            state.time().max(self.node.time()) + VALID,
             command,
         );
         let envelope = super::start::waiting(|| {

@@ -111,9 +111,12 @@ enum Authority {
 
 fn other(site: &SiteName, of: Authority, end: Millis, now: Millis) -> Option<Notice> {
     let (what, name, command, ahead) = match of {
-        Authority::Root => {
-            ("root", "site-root-expires", "verbund keys rotate root prepare", ROOT_AHEAD / 2)
-        }
+        Authority::Root => (
+            "root",
+            "site-root-expires",
+            "verbund keys rotate root prepare --out root.json",
+            ROOT_AHEAD / 2,
+        ),
         Authority::Ca => ("ca", "issuing-ca-expires", "verbund keys rotate ca renew", CA_AHEAD / 2),
         Authority::AnchoredCa => {
             ("ca", "issuing-ca-expires", "verbund keys rotate ca prepare", CA_AHEAD / 2)

@@ -37,8 +37,7 @@ impl Port for ControlPort {
     }
 
     fn now(&self) -> Millis {
-        use verbund_node::Clock as _;
-        verbund_node::SystemClock.now()
+        self.node.time()
     }
 
     async fn observations(&self) -> LocalObservations {

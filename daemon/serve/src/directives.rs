@@ -12,7 +12,7 @@ use verbund_node::{HeldDirective, NodeHandle, NotTaken};
 /// Submits a directive to this node. Returns it with the receipts that have arrived by then.
 pub async fn take(node: &NodeHandle, signed: &[u8]) -> Result<DirectiveView, TakeError> {
     let taken = node.take_directive(signed).await.map_err(|error| match error {
-        NotTaken::Invalid(error) => TakeError::Invalid(error),
+        NotTaken::Invalid(error) | NotTaken::Unfit(error) => TakeError::Invalid(error),
         NotTaken::Ahead { found, known } => TakeError::Ahead { found, known },
         NotTaken::NotRecovered { why } => TakeError::NotRecovered { reason: why },
         NotTaken::Full { .. } | NotTaken::Disk { .. } => {

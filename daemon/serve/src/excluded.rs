@@ -28,7 +28,7 @@ pub fn recent(node: &NodeHandle, now: Millis) -> Vec<Notice> {
         let whom = match &order {
             DirectiveAction::ExcludeSite { site, .. } => site.to_string(),
             DirectiveAction::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
-            DirectiveAction::Recover(_) => return None,
+            DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => return None,
         };
         Some(notice("excluded-lately", held.heard, Some(format!("directive {number}")), || {
             t!("notice-excluded-lately", who = whom.as_str(), number = number)

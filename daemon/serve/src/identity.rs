@@ -116,6 +116,7 @@ fn issue(keys: &mut SiteKeys, certified: &Certified) -> Result<Issued, IdentityE
         (dns_names.into_iter().collect(), ip_addresses.into_iter().collect());
 
     let now = OffsetDateTime::now_utc();
+    keys.check_root(now)?;
     let mut issue = |dns_names, ip_addresses| {
         keys.issue_identity(
             Subject::Node(certified.node),

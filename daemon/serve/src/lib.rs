@@ -49,6 +49,7 @@ mod rules;
 mod short_backup;
 mod siem;
 mod signals;
+mod stalls;
 mod standing;
 mod start;
 mod status;

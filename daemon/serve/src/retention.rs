@@ -12,7 +12,7 @@ use verbund_identity::SignedHead;
 use verbund_keys::AwsVerifier;
 use verbund_machine::{AuditRecord, State};
 use verbund_model::resource::Millis;
-use verbund_node::{ArchiveStart, Clock as _, NodeHandle, SystemClock};
+use verbund_node::{ArchiveStart, NodeHandle};
 use verbund_store::Archive;
 
 use verbund_audit::carry_out;
@@ -29,7 +29,7 @@ pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch:
     loop {
         let (archive, start, genesis) =
             (node.archive(), node.archive_start().clone(), genesis.clone());
-        let before = SystemClock.now().saturating_sub(days * DAY);
+        let before = node.time().saturating_sub(days * DAY);
         match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await
         {
             Ok(Ok(None)) => {}

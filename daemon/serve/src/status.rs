@@ -33,7 +33,7 @@ use super::siem::Delivery;
 use super::standing::GivenUp;
 use super::start::waiting;
 use super::volumes::Volumes;
-use super::{absences, administrators, authorities, coordinators, crypto, excluded};
+use super::{absences, administrators, authorities, coordinators, crypto, excluded, stalls};
 
 /// Sources of the status besides the node itself.
 pub struct About {
@@ -155,6 +155,8 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(seen.alarms.iter().map(|raised| with_place(raised, &seen, about)))
             .chain(seen.peers.iter().filter_map(disk_of_another))
             .chain(leases::alarms(&state, &node.unheld_leases(), fresh, now))
+            .chain(stalls::of_time(node, &state, now))
+            .chain(stalls::of_wait(node, &state, &seen, &connected, now))
             .chain(of_coordinators.alarms)
             .collect(),
     }

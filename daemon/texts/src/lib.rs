@@ -74,6 +74,7 @@ files!(
     "recover.ftl",
     "refusal.ftl",
     "release.ftl",
+    "repair.ftl",
     "report.ftl",
     "review.ftl",
     "root.ftl",

@@ -13,6 +13,7 @@ use crate::app::App;
 use crate::audit;
 use crate::cli::{ConfigFile, OwnOr, completion, man};
 use crate::members::coordinator::appoint;
+use crate::members::directive::repair;
 use crate::members::{
     coordinator, crypto, decide, evidence, exception, finding, invitation, node, org, policy,
     recover, role, site, task, timings, upgrade, user,
@@ -205,8 +206,10 @@ pub enum Federation {
     ReplaceRoot(site::FederationReplaceRoot),
     SetCrypto(crypto::FederationSetCrypto),
     SetPolicy(policy::FederationSetPolicy),
+    SetTime(repair::Options),
     SetTimings(timings::FederationSetTimings),
     Upgrade(upgrade::FederationUpgrade),
+    WaiveWait(repair::Options),
 }
 
 #[derive(Subcommand)]
@@ -350,8 +353,10 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
             Federation::ReplaceRoot(args) => site::replace_root(app, args).await,
             Federation::SetCrypto(args) => crypto::set_crypto(app, args).await,
             Federation::SetPolicy(args) => policy::set_policy(app, args).await,
+            Federation::SetTime(args) => repair::set_time(app, args).await,
             Federation::SetTimings(args) => timings::set_timings(app, args).await,
             Federation::Upgrade(args) => upgrade::upgrade(app, args).await,
+            Federation::WaiveWait(args) => repair::waive_wait(app, args).await,
         },
 
         Command::Found(args) => found::run(app, *args),

@@ -219,6 +219,12 @@ fn facts(status: &Status) -> Table {
     };
     table.row(vec![t!("status-quorum"), value]);
 
+    let (have, need) = verbund_operations::status::site_quorum(status, |_| true);
+    table.row(vec![
+        t!("status-site-quorum"),
+        t!("status-site-quorum-value", have = have, need = need),
+    ]);
+
     let of_term = |leader: verbund_model::NodeId| {
         t!("status-leader-value", node = leader.to_string(), term = status.term)
     };

@@ -13,6 +13,8 @@ use verbund_model::{OrgName, SiteName, UserId};
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::act;
 use verbund_operations::members::exclusion::{Customers, Unchanged};
+use verbund_operations::members::fingerprint::of_anchors;
+use verbund_operations::members::repair::to_check;
 use verbund_operations::workloads::placing;
 use verbund_texts::{groups, listed, local, t};
 
@@ -42,11 +44,19 @@ pub fn facts(directive: &Directive, signed: &SignedDirective, names: &Coordinato
         t!("directive-set", version = directive.coordinator_set_version),
     );
     row(t!("column-prepared"), local(directive.issued));
-    let accepts = directive.accept_quorum_loss;
-    row(
-        t!("column-quorum"),
-        if accepts { t!("directive-accepts") } else { t!("directive-accepts-not") },
-    );
+
+    if let Some(repair) = directive.order.repair() {
+        row(t!("repair-check"), to_check(repair));
+        for root in repair.roots() {
+            for pin in of_anchors(std::slice::from_ref(&root.certificate)).unwrap_or_default() {
+                row(t!("column-pin"), format!("{}: {}", root.site, groups(&pin.hash.to_string())));
+            }
+        }
+    } else if directive.accept_quorum_loss {
+        row(t!("column-quorum"), t!("directive-accepts"));
+    } else {
+        row(t!("column-quorum"), t!("directive-accepts-not"));
+    }
 
     if let Some(recovery) = directive.order.recovery() {
         recovers(recovery, directive.generation, &mut row);

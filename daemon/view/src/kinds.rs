@@ -260,6 +260,9 @@ fn order(value: &Value) -> String {
         Ok(DirectiveAction::ExcludeOrganisation { organisation, .. }) => {
             t!("order-exclude-organisation", organisation = organisation.to_string())
         }
+        Ok(DirectiveAction::Repair { repair, .. }) => {
+            verbund_operations::members::repair::act(&repair)
+        }
         Ok(DirectiveAction::Recover(_)) | Err(_) => one(value),
     }
 }

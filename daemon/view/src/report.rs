@@ -356,6 +356,7 @@ pub fn whom(order: &DirectiveAction) -> String {
         DirectiveAction::ExcludeSite { site, .. } => site.to_string(),
         DirectiveAction::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
         DirectiveAction::Recover(recovery) => recovery.survivor.to_string(),
+        DirectiveAction::Repair { .. } => String::new(),
     }
 }
 

@@ -220,7 +220,8 @@ impl SiteKeys {
     }
 
     /// Replaces the CA's certificate by a new one for the same key. The root signs it, so its key
-    /// must be in the directory. On failure, the old certificate stays.
+    /// must be in the directory. If it has expired, the next root signs. On failure, the old
+    /// certificate stays.
     pub fn renew_ca<'a>(
         &mut self,
         access: impl Into<Access<'a>>,
@@ -234,21 +235,29 @@ impl SiteKeys {
         }
 
         let above = succession::root_above(&self.dir, self.ca.certificate())?;
-        let path = self.dir.join(above.map_or(ROOT_KEY, |(_, key)| key));
-        let root = unlock(&path, KeyLabel::SiteRoot, &access.into())?;
+        let (anchor, file) = match above {
+            Some(above) if self.check_root(now).is_ok() => above,
+            _ => succession::issuing_root(&self.dir)?,
+        };
+        let root = unlock(&self.dir.join(file), KeyLabel::SiteRoot, &access.into())?;
         let key = self.ca.signer().public_key();
         let published = self.publication();
 
-        let renewed = issue_ca_for(
-            &root,
-            &self.anchor_certificate,
-            key,
-            self.trust_domain(),
-            published,
-            validity,
-            now,
-        )?;
-        self.put_ca(renewed)
+        let renewed =
+            issue_ca_for(&root, &anchor, key, self.trust_domain(), published, validity, now)?;
+        self.put_ca(renewed)?;
+        self.anchor_certificate = anchor;
+        Ok(())
+    }
+
+    /// Fails if the root above the issuing CA has expired.
+    pub fn check_root(&self, now: OffsetDateTime) -> Result<(), IssueError> {
+        let info = self.anchor_certificate.info()?;
+        if self.anchor == Anchor::OwnRoot && info.not_after < now {
+            let (not_before, not_after) = (info.not_before, info.not_after);
+            return Err(IssueError::CaNotValid { what: "root", not_before, not_after });
+        }
+        Ok(())
     }
 
     /// Reads the CA's certificate again, so that a running daemon uses a renewed one. Does not need

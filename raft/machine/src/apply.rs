@@ -69,12 +69,12 @@ impl State {
 
     fn command(&mut self, at: LogId, bytes: &[u8], verifier: &dyn SignatureVerifier) -> Applied {
         let next = self.progress.time;
-        let (now, author) = match Entry::from_bytes(bytes) {
+        let (stamp, now, author) = match Entry::from_bytes(bytes) {
             Ok(entry) => {
                 let now = entry.stamp.max(next);
-                (now, self.authenticate(&entry.envelope, verifier, now))
+                (entry.stamp, now, self.authenticate(&entry.envelope, verifier, now))
             }
-            Err(error) => (next, Err(entry_refusal(error))),
+            Err(error) => (next, next, Err(entry_refusal(error))),
         };
         self.note_gap(now);
 
@@ -83,6 +83,7 @@ impl State {
             Ok(author) => {
                 let mut act = CommandContext::new(self, verifier, &author, now, at.index);
                 let outcome = act.answer();
+                let now = act.settle_time(stamp);
                 let (moved, false_cause, forked, events) =
                     (act.moved_voters(), act.false_cause, act.forked, act.events);
                 let alarm = Alarm::of_author(at, &author.owner, &outcome).filter(|_| false_cause);

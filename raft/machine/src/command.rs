@@ -38,6 +38,7 @@ mod planning;
 mod quiet_agents;
 mod release;
 mod release_fields;
+mod repair;
 mod replication;
 mod review;
 mod rotation;

@@ -36,6 +36,8 @@ pub(crate) struct CommandContext<'a> {
     pub(crate) false_cause: bool,
     /// The number of the recorded directive, if another one already had it.
     pub(crate) forked: Option<u64>,
+    /// The earliest time to which a directive lets the log return after this entry.
+    pub(crate) back_to: Option<Millis>,
 }
 
 impl<'a> CommandContext<'a> {
@@ -55,6 +57,7 @@ impl<'a> CommandContext<'a> {
             events: Vec::new(),
             false_cause: false,
             forked: None,
+            back_to: None,
         }
     }
 }

@@ -27,6 +27,7 @@ mod organisation;
 mod place;
 mod placement;
 mod recovery;
+mod repair;
 mod replication;
 mod review;
 mod sealing;
@@ -85,6 +86,7 @@ pub use placement::{
     Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
+pub use repair::{NewRoot, Repair};
 pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};

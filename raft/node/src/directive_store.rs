@@ -12,9 +12,11 @@ use verbund_model::{FederationId, Hash, KeyId, NodeId, SiteName};
 use verbund_store::{StoreFailure, Tables};
 use verbund_tls::Bundle;
 
+mod repairs;
 mod rows;
 
 use crate::local::ended::Proven;
+pub(crate) use repairs::is_recent;
 use rows::Stored;
 
 /// The maximum number of directives that a node holds.
@@ -103,6 +105,8 @@ impl Directives {
 #[derive(Debug)]
 pub(crate) struct DirectiveStore {
     tables: Tables,
+    /// The federation generation of this node.
+    generation: u32,
     directives: Mutex<Directives>,
     /// Increases with every directive and receipt.
     changed: watch::Sender<u64>,
@@ -129,7 +133,12 @@ impl DirectiveStore {
             };
             directives.hold(hash, state);
         }
-        Ok(Self { tables, directives: Mutex::new(directives), changed: watch::Sender::new(0) })
+        let (directives, changed) = (Mutex::new(directives), watch::Sender::new(0));
+        Ok(Self { tables, generation: 0, directives, changed })
+    }
+
+    pub(crate) fn of_generation(self, generation: u32) -> Self {
+        Self { generation, ..self }
     }
 
     fn directives(&self) -> MutexGuard<'_, Directives> {
@@ -373,15 +382,13 @@ impl DirectiveStore {
         self.directives().held.get_mut(directive).is_some_and(|state| state.passed_on.insert(to))
     }
 
-    /// Returns the directives that are not in `known`.
+    /// Returns the directives that are not in `known`, each after its predecessor.
     pub(crate) fn directives_beyond(&self, known: &BTreeSet<Hash>) -> Vec<SignedDirective> {
         let directives = self.directives();
-        directives
-            .held
-            .iter()
-            .filter(|(hash, _)| !known.contains(*hash))
-            .map(|(_, state)| state.signed.clone())
-            .collect()
+        let mut beyond: Vec<_> =
+            directives.held.iter().filter(|(hash, _)| !known.contains(*hash)).collect();
+        beyond.sort_by_key(|(_, state)| state.directive.number);
+        beyond.into_iter().map(|(_, state)| state.signed.clone()).collect()
     }
 
     /// Returns the receipts that a peer may lack. These are the receipts of directives for which it

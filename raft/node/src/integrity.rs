@@ -218,6 +218,7 @@ impl HeadTracker {
             own,
             relayed,
             clock,
+            jump: self.local.peer_clocks.jump(clock),
             members,
             directives,
             receipts,
@@ -246,7 +247,7 @@ impl HeadTracker {
 
     /// Reads a peer's message, and compares its heads.
     pub(crate) fn take(&self, from: NodeId, message: &proto::HeadsMessage) {
-        self.local.peer_clocks.note(from, message.clock);
+        self.local.peer_clocks.note(from, message.clock, message.jump);
         self.held_leases.take(from, &message.unheld);
 
         let mut known_heads = self.known_heads();

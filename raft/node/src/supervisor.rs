@@ -91,7 +91,7 @@ impl NodeHandle {
         if let Some(ended) = judge(local.generation, &directive_store.proven(), &[]) {
             return Err(ended.into());
         }
-        let directive_store = Arc::new(directive_store);
+        let directive_store = Arc::new(directive_store.of_generation(local.generation));
         let (store, durable) = open_image(store, local.federation).await?;
         let (archive, disk) = (store.archive().clone(), store.disk().clone());
         let peers = Arc::new(Peers::new(local.clone(), connections.clone()));

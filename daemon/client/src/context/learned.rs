@@ -122,6 +122,15 @@ impl Context {
         names.filter(|name| known.iter().all(|site| site.name.as_str() != *name)).collect()
     }
 
+    /// Returns the addresses of a site, however long ago they were learned. A site without any may
+    /// be the pinned one.
+    pub(crate) fn last_addresses(&self, site: &SiteName) -> Vec<Address> {
+        let mut learned = self.learned.iter().flat_map(|learned| &learned.sites);
+        let learned = learned.find(|other| other.trust_domain.site == *site);
+        let known = self.addresses_of(site, learned.map_or(&[], |other| &other.addresses));
+        if known.is_empty() { self.addresses.clone() } else { known }
+    }
+
     /// Returns the user's and the learned addresses of a site, without duplicates.
     fn addresses_of(&self, site: &SiteName, learned: &[Address]) -> Vec<Address> {
         let own = self.others.iter().filter(|address| address.network == site.as_str());

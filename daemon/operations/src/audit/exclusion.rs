@@ -201,7 +201,7 @@ impl Watcher<'_> {
         let is_in_force =
             matches!(record.outcome, Some(Outcome::Accepted(Accepted::Changed { .. })));
         let counts = is_in_force && state.directive(&hash).is_none();
-        if !counts || directive.order.recovery().is_some() || !(self.wanted)(&directive, &hash) {
+        if !counts || !directive.order.is_exclusion() || !(self.wanted)(&directive, &hash) {
             return None;
         }
 

@@ -41,6 +41,7 @@ pub fn act(order: &DirectiveAction) -> String {
         DirectiveAction::Recover(recovery) => {
             t!("directive-recover", node = recovery.survivor.to_string())
         }
+        DirectiveAction::Repair { repair, .. } => super::repair::act(repair),
     }
 }
 
@@ -55,6 +56,9 @@ pub fn command(order: &DirectiveAction) -> String {
             format!("verbund exclude org {organisation} --reason {reason}")
         }
         DirectiveAction::Recover(_) => format!("verbund federation recover --reason {reason}"),
+        DirectiveAction::Repair { repair, .. } => {
+            format!("verbund federation {}", super::repair::name(repair))
+        }
     }
 }
 

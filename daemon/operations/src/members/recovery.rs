@@ -12,7 +12,7 @@ use futures::stream::FuturesUnordered;
 use verbund_api::port::LogEndView;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, now};
+use verbund_client::{Client, SiteEndpoint, now};
 use verbund_identity::Directive;
 use verbund_identity::directive::SCHEMA;
 use verbund_model::SiteName;
@@ -59,8 +59,15 @@ impl FromStr for AbsentSite {
 
 /// Asks every site that the context knows for the end of its log, and assesses the answers.
 pub async fn gather(client: &Client, tell: &mut impl FnMut(&str)) -> Result<Assessment, Failure> {
+    gather_from(client, &client.endpoints(), tell).await
+}
+
+pub(super) async fn gather_from(
+    client: &Client,
+    endpoints: &[SiteEndpoint],
+    tell: &mut impl FnMut(&str),
+) -> Result<Assessment, Failure> {
     let federation = client.context().federation;
-    let endpoints = client.endpoints();
     let ask = endpoints.iter().map(|endpoint| async move {
         (endpoint, tokio::time::timeout(ANSWER_TIMEOUT, endpoint.log_end()).await)
     });
@@ -110,20 +117,29 @@ pub fn directive(found: &Assessment, request: &Request) -> Result<Directive, Fai
         reason: request.reason.clone(),
     };
 
+    next_directive(found, DirectiveAction::Recover(recovery))
+}
+
+/// Returns the directive that follows the last one that any of the sites has.
+pub(super) fn next_directive(
+    found: &Assessment,
+    order: DirectiveAction,
+) -> Result<Directive, Failure> {
+    let end = found.longest();
     let (number, predecessor) = found.last_directive().unwrap_or((0, end.federation.0));
     let directive = Directive {
         v: SCHEMA,
         federation: end.federation,
         generation: end.generation,
-        number: number + 1,
+        number: number.saturating_add(1),
         predecessor,
         coordinator_set_version: found
             .answered
             .first()
             .map_or(0, |view| view.coordinator_set_version),
         issued: now(),
-        order: DirectiveAction::Recover(recovery),
-        accept_quorum_loss: true,
+        accept_quorum_loss: order.recovery().is_some(),
+        order,
     };
 
     // This checks that there is a reason, and that no log is longer than the survivor's.

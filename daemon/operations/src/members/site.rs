@@ -1,10 +1,11 @@
 //! Changes to a site that is a member: its Land, and its trust anchor.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use verbund_client::failure::Failure;
-use verbund_client::{Change, Client, read_argument};
-use verbund_model::resource::{Action, Land, Site};
+use verbund_client::{Change, Client, now, read_argument};
+use verbund_identity::CaCertificate;
+use verbund_model::resource::{Action, Der, Land, NewRoot, Repair, Site, Voucher};
 use verbund_model::view::Kind;
 use verbund_model::{Command, SiteName};
 use verbund_texts::t;
@@ -31,36 +32,84 @@ pub struct RootReplacement {
     pub change: Change,
 }
 
-/// Reads the file in which a site asks for a new trust anchor. Fails if the file contains another
-/// action, or if `fingerprint` does not belong to the new anchor.
+/// The way in which coordinators agree to new trust anchors.
+pub enum Agreement {
+    Proposal(Box<RootReplacement>),
+    /// The present roots have expired, so there may be no quorum.
+    Directive(Repair),
+}
+
+/// A site's request for a new trust anchor.
+struct Request {
+    site: SiteName,
+    certificate: Der,
+    voucher: Voucher,
+}
+
+impl Request {
+    fn read(file: &Path) -> Result<Self, Failure> {
+        let text = read_argument(file, MAX_FILE)?;
+        let malformed = |reason: String| {
+            Failure::new(t!(
+                "replace-root-form",
+                path = file.display().to_string(),
+                reason = reason
+            ))
+        };
+
+        match serde_json::from_str(&text).map_err(|error| malformed(error.to_string()))? {
+            Action::ReplaceAnchor { site, certificate, voucher } => {
+                Ok(Self { site, certificate, voucher })
+            }
+            other => Err(malformed(proposal::act(&other)?)),
+        }
+    }
+
+    /// Returns the new root if its link has expired, which it does with the present root.
+    fn after_expiry(&self) -> Option<NewRoot> {
+        let Voucher::Root { link } = &self.voucher else { return None };
+        let end = CaCertificate::from_der(&link.0).ok()?.not_after;
+
+        (end < (now() / 1000).cast_signed()).then(|| NewRoot {
+            site: self.site.clone(),
+            certificate: self.certificate.clone(),
+            link: link.clone(),
+        })
+    }
+}
+
+/// Reads the files in which sites ask for new trust anchors. Several are allowed only for expired
+/// roots. Fails if there are `fingerprints`, and they are not those of the new anchors, in order.
 pub async fn replace_root(
     client: &Client,
-    file: &Path,
-    fingerprint: Option<&str>,
-) -> Result<RootReplacement, Failure> {
-    let text = read_argument(file, MAX_FILE)?;
-    let malformed = |reason: String| {
-        Failure::new(t!("replace-root-form", path = file.display().to_string(), reason = reason))
-    };
-    let action: Action =
-        serde_json::from_str(&text).map_err(|error| malformed(error.to_string()))?;
-    let Action::ReplaceAnchor { site, certificate, .. } = &action else {
-        return Err(malformed(proposal::act(&action)?));
-    };
-
-    let next = of_anchors(std::slice::from_ref(certificate))?;
-    if let Some(read_out) = fingerprint {
-        check_fingerprint(read_out, &next)?;
+    files: &[PathBuf],
+    fingerprints: &[String],
+) -> Result<Agreement, Failure> {
+    if !fingerprints.is_empty() && fingerprints.len() != files.len() {
+        return Err(Failure::usage(t!("replace-root-each")));
     }
+    let requests = files.iter().map(|file| Request::read(file)).collect::<Result<Vec<_>, _>>()?;
+    for (request, read_out) in requests.iter().zip(fingerprints) {
+        check_fingerprint(read_out, &of_anchors(std::slice::from_ref(&request.certificate))?)?;
+    }
+
+    if let Some(roots) = requests.iter().map(Request::after_expiry).collect() {
+        return Ok(Agreement::Directive(Repair::ReplaceRoots { roots }));
+    }
+    let Ok([Request { site, certificate, voucher }]) = <[Request; 1]>::try_from(requests) else {
+        return Err(Failure::usage(t!("replace-root-several")));
+    };
 
     let Some(found) = client.named::<Site>(Kind::Site, site.as_str()).await? else {
         return Err(resource::none(Kind::Site, site.as_str()));
     };
     let about = t!("about-replace-root", site = site.to_string());
-    Ok(RootReplacement {
-        site: site.clone(),
+    let next = of_anchors(std::slice::from_ref(&certificate))?;
+    let action = Action::ReplaceAnchor { site: site.clone(), certificate, voucher };
+    Ok(Agreement::Proposal(Box::new(RootReplacement {
+        site,
         present: of_anchors(&found.anchors)?,
         next,
         change: change(about, Command::Propose { action }),
-    })
+    })))
 }

@@ -46,6 +46,10 @@ pub fn prepare(
     let made = SiteKeys::next_root(&keys, &present, &next, passphrase_cost(), valid, now)?;
     let unnamed = || CertificateError::Form { reason: "it contains no trust domain".to_owned() };
     let site = made.certificate.info()?.trust_domain.ok_or_else(unnamed)?.site;
+    if made.link.info()?.not_after < now {
+        tell(&t!("root-expired-next"));
+    }
+
     let voucher = Voucher::Root { link: Der(made.link.into_der()) };
     hand_over(out, site, Der(made.certificate.into_der()), voucher)
 }

@@ -39,7 +39,7 @@ notice-single-land = Alle stimmberechtigten Knoten stehen in { $land }. Fällt d
 notice-ca-unpublished = Die Zertifikate dieses Standorts nennen ihre Sperrliste nicht, darum erfahren Systeme außerhalb des Verbunds nichts von Sperrungen. Den damaligen Aufruf von „verbund keys init“ mit --pki-url URL wiederholen und listen.pki setzen. Dann den Daemon neu starten.
 notice-ca-ends = Die ausstellende CA dieses Standorts läuft am { $end } ab. Danach hat der Standort keine gültigen Zertifikate mehr. Die CA erneuern: verbund keys rotate ca renew
 notice-anchor-ends = Das CA-Zertifikat, das der Vertrauensanker dieses Standorts ist, läuft am { $end } ab. Danach hat der Standort keine gültigen Zertifikate mehr. Die CA ersetzen: verbund keys rotate ca prepare
-notice-root-ends = Die Wurzel dieses Standorts läuft am { $end } ab. Danach gilt kein Zertifikat unter ihr mehr. Die Wurzel ersetzen: verbund keys rotate root prepare
+notice-root-ends = Die Wurzel dieses Standorts läuft am { $end } ab. Danach gilt kein Zertifikat unter ihr mehr. Die Wurzel ersetzen: verbund keys rotate root prepare --out wurzel.json
 notice-site-ca-ends = Die { $what ->
     [root] Wurzel
    *[ca] ausstellende CA

@@ -233,6 +233,7 @@ refusal-taint-first = Bei dieser CA zuerst taint: Dann werden ihre Zertifikate e
 refusal-ca-issues = Diese CA stellt jetzt die Zertifikate des Standorts aus: zuerst eine andere aktivieren
 refusal-ca-never-issued = Diese CA hat nie ein Zertifikat ausgestellt: sie stattdessen zurückziehen
 refusal-anchor-is-replaced = Der Vertrauensanker des Standorts wird schon ersetzt: das abschließen, oder den neuen zurückziehen
+refusal-no-expired-root = keine abgelaufene Wurzel des Standorts { $site } hat die neue signiert: sie ist vielleicht schon ersetzt oder noch gültig
 refusal-link-of-another = es gilt für einen anderen Namen oder Schlüssel als den der neuen Wurzel
 refusal-has-own-root = der Standort hat eine eigene Wurzel, die ein Übergangszertifikat für die neue ausstellen muss
 refusal-only-nodes-trust = Nur ein Knoten kann melden, welchen Vertrauensankern er vertraut

@@ -5,12 +5,12 @@ help-keys-rotate-root_step = Schritt: status (die Wurzeln zeigen), prepare (die 
 help-keys-rotate-root_out = Datei für die Koordinatoren; sie darf nicht existieren.
 help-keys-rotate-root_valid = Wie lange die neue Wurzel gültig ist, etwa 1825d; höchstens sechs Jahre.
 help-keys-rotate-root_custody = Den neuen Schlüssel in diesem Token erzeugen: pkcs11:token=…?module-path=… (Vorgabe: dort, wo der bisherige ist).
-help-federation-replace-root_file = Datei des Standorts, die „verbund keys rotate root prepare“ geschrieben hat.
-help-federation-replace-root_fingerprint = Fingerabdruck des neuen Vertrauensankers, wie ihn der Standort am Telefon vorliest; mindestens die ersten 16 Ziffern.
+help-federation-replace-root_file = Datei des Standorts, die „verbund keys rotate root prepare“ geschrieben hat. Mehrere, wenn ihre Wurzeln abgelaufen sind.
+help-federation-replace-root_fingerprint = Fingerabdruck des neuen Vertrauensankers, wie ihn der Standort am Telefon vorliest; mindestens die ersten 16 Ziffern. Einer je Datei.
 root-present = gültig
 root-next = neu
 root-leaving = wird ersetzt
-root-awaited = Einige Knoten vertrauen dem neuen Anker noch nicht: { $nodes }. Bis dahin lässt sich darunter kein Zertifikat ausstellen. Ist ein Knoten verloren, ihn mit „verbund delete node“ entfernen.
+root-awaited = Einige Knoten vertrauen dem neuen Anker noch nicht: { $nodes }. Bis dahin lässt sich darunter kein Zertifikat ausstellen. Ab Log-Format 8 zählen ausgefallene Standorte nicht. Ist ein anderer Knoten verloren, ihn mit „verbund delete node“ entfernen.
 root-none = keine Wurzel wird ersetzt
 root-none-remedy = „verbund keys rotate root status“ zeigt die Wurzeln. Hat die PKI einer Behörde die CA ausgestellt, ist diese CA der Vertrauensanker: „verbund keys rotate ca“ verwenden.
 root-prepared = { $path } an die Koordinatoren senden. Einer von ihnen führt aus: verbund federation replace-root { $path }

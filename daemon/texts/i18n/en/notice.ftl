@@ -39,7 +39,7 @@ notice-single-land = All voters are in { $land }. If that Land is lost, nothing 
 notice-ca-unpublished = This site's certificates do not name their revocation list, so systems outside the federation do not learn of revocations. Run the same "verbund keys init" command again with --pki-url URL, and set listen.pki. Then restart the daemon.
 notice-ca-ends = This site's issuing CA expires at { $end }. After that, the site has no valid certificates. Renew the CA: verbund keys rotate ca renew
 notice-anchor-ends = The CA certificate that is this site's trust anchor expires at { $end }. After that, the site has no valid certificates. Replace the CA: verbund keys rotate ca prepare
-notice-root-ends = This site's root expires at { $end }. After that, no certificate below it is valid. Replace the root: verbund keys rotate root prepare
+notice-root-ends = This site's root expires at { $end }. After that, no certificate below it is valid. Replace the root: verbund keys rotate root prepare --out root.json
 notice-site-ca-ends = The { $what ->
     [root] root
    *[ca] issuing CA

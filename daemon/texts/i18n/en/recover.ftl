@@ -33,7 +33,7 @@ recover-report-more = To see which entries of a node that was left behind are lo
 recover-risk = If a majority of the old voters runs and cannot reach the new generation, exclusive workloads can run twice, and writes that it acknowledges are lost.
 recover-risk-majority = Warning: the voters that may still exist ({ $sites }) are a majority. They can elect a leader and continue the old generation until they reach the new one. Before you submit the directive, make sure that their daemons are stopped and cannot start by themselves.
 recover-silent = { $site } did not report where its log ends: { $reason }
-recover-sites-lost = A majority of voters answers, but only { $have } of { $sites } sites. A node that restarts does not vote until a majority of sites has sent it their directives. First try to bring back another site. If the others are lost permanently, the log of { $site } is the one to continue with.
+recover-sites-lost = A majority of voters answers, but only { $have } of { $sites } sites. A node that restarts does not vote until a majority of sites has sent it their directives. First try to bring back another site. A recovery would continue with the log of { $site }.
 recover-still-to-do = Still to do: create a new data directory at every other site of the old federation generation (verbund node add). Check what may have been lost (verbund federation recover --report).
 recover-unnamed = { $sites } did not answer, and no --absent names them
 recover-unnamed-remedy = Add this for each of them: --absent { $site }=destroyed, or --absent { $site }=fork-risk-accepted if it may still exist.

@@ -155,6 +155,7 @@ refusal-taint-first = taint this CA first: then its certificates are replaced be
 refusal-ca-issues = this CA issues the site's certificates now: activate another one first
 refusal-ca-never-issued = this CA has never issued a certificate: withdraw it instead
 refusal-anchor-is-replaced = the site's trust anchor is already being replaced: finish that, or withdraw the new one
+refusal-no-expired-root = no expired root of site { $site } has signed the new one: it may be replaced already, or still be valid
 refusal-link-of-another = it is for another name or key than the new root has
 refusal-has-own-root = the site has its own root, which must issue a link certificate for the new one
 refusal-only-nodes-trust = only a node can report which trust anchors it trusts

@@ -5,12 +5,12 @@ help-keys-rotate-root_step = Step: status (show the roots), prepare (create the 
 help-keys-rotate-root_out = File for the coordinators; it must not exist.
 help-keys-rotate-root_valid = How long the new root is valid, such as 1825d; at most six years.
 help-keys-rotate-root_custody = Create the new key in this token: pkcs11:token=…?module-path=… (default: where the current key is).
-help-federation-replace-root_file = File from the site, which "verbund keys rotate root prepare" wrote.
-help-federation-replace-root_fingerprint = Fingerprint of the new trust anchor, as the site reads it out by telephone; at least the first 16 digits.
+help-federation-replace-root_file = File from the site, which "verbund keys rotate root prepare" wrote. Several, if their roots have expired.
+help-federation-replace-root_fingerprint = Fingerprint of the new trust anchor, as the site reads it out by telephone; at least the first 16 digits. One for each file.
 root-present = valid
 root-next = new
 root-leaving = being replaced
-root-awaited = Some nodes do not trust the new anchor yet: { $nodes }. Until they do, no certificate can be issued below it. If a node is lost, remove it with "verbund delete node".
+root-awaited = Some nodes do not trust the new anchor yet: { $nodes }. Until they do, no certificate can be issued below it. From log format 8 on, lost sites do not count. If another node is lost, remove it with "verbund delete node".
 root-none = no root is being replaced
 root-none-remedy = Run "verbund keys rotate root status" to see the roots. If an authority's PKI issued the CA, that CA is the trust anchor: use "verbund keys rotate ca".
 root-prepared = Send { $path } to the coordinators. One of them runs: verbund federation replace-root { $path }

@@ -3,6 +3,7 @@
 
 pub mod exclude;
 pub mod proposed;
+pub mod repair;
 mod sign;
 mod submit;
 

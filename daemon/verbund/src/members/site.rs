@@ -28,6 +28,7 @@ use verbund_view::sites::{facts, table};
 use verbund_view::{Table, kinds};
 
 use super::directive::exclude::Exclude;
+use super::directive::repair;
 use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
@@ -120,10 +121,10 @@ pub async fn exclude_site(app: &App, args: ExcludeSite) -> Result<Exit, Failure>
 /// `federation replace-root`
 #[derive(Args)]
 pub struct FederationReplaceRoot {
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
+    #[arg(value_name = "FILE", required = true)]
+    pub file: Vec<PathBuf>,
     #[arg(long, value_name = "FINGERPRINT")]
-    pub fingerprint: Option<String>,
+    pub fingerprint: Vec<String>,
     #[command(flatten)]
     pub confirm: Confirm,
 }
@@ -131,13 +132,19 @@ pub struct FederationReplaceRoot {
 pub async fn replace_root(app: &App, args: FederationReplaceRoot) -> Result<Exit, Failure> {
     let FederationReplaceRoot { file, fingerprint, confirm } = args;
     let client = app.client()?;
-    if confirm.yes && fingerprint.is_none() {
+    if confirm.yes && fingerprint.is_empty() {
         return Err(
             Failure::usage(t!("replace-root-blind")).remedy(t!("replace-root-blind-remedy"))
         );
     }
 
-    let root = site::replace_root(&client, &file, fingerprint.as_deref()).await?;
+    let root = match site::replace_root(&client, &file, &fingerprint).await? {
+        site::Agreement::Proposal(root) => *root,
+        site::Agreement::Directive(roots) => {
+            let options = repair::Options { reason: None, out: None, confirm };
+            return repair::run(app, roots, options).await;
+        }
+    };
     let (present, next) = (table(&root.present).render(), table(&root.next).render());
     say(&t!("replace-root-shown", site = root.site.as_str(), present = present, next = next));
     app.confirm(&t!("confirm-replace-root", site = root.site.as_str()), confirm.yes)?;

@@ -35,6 +35,7 @@ mod root;
 mod rotation;
 mod rules;
 mod sites;
+mod stalls;
 mod standby;
 mod starting_empty;
 mod two_clusters;

@@ -122,7 +122,10 @@ impl SiteKeys {
             }
         };
 
-        let link = link_root(&root_key, &root, signer.public_key(), &site.trust_domain, now)?;
+        // The link of an expired root has expired, too. No client follows it, and it only counts in
+        // a directive.
+        let at = root.info().map_or(now, |info| info.not_after.min(now));
+        let link = link_root(&root_key, &root, signer.public_key(), &site.trust_domain, at)?;
         write_link(dir, &link, &root)?;
         Ok(NextRoot { certificate, link })
     }

@@ -14,7 +14,9 @@ use verbund_model::phrase::{self, ToPhrase as _};
 use verbund_model::resource::{RecordedDirective, SignedDirective};
 use verbund_model::{Accepted, Hash, Refusal};
 
+use super::repair::refuse_repair;
 use crate::command_context::{CommandContext, Decision, conflict, invalid};
+use crate::format::REPAIRS;
 
 impl CommandContext<'_> {
     pub(crate) fn record_directive(&mut self, signed: &SignedDirective) -> Decision {
@@ -22,7 +24,9 @@ impl CommandContext<'_> {
         if let Some(found) = self.state.find::<RecordedDirective>(&hash) {
             return Ok(Accepted::Unchanged { version: found.version });
         }
-        let directive = Directive::verify(signed, self.federation(), self.verifier);
+        let known = if self.state.format() < REPAIRS { refuse_repair(signed) } else { Ok(()) };
+        let directive =
+            known.and_then(|()| Directive::verify(signed, self.federation(), self.verifier));
         let directive = directive.map_err(|error| {
             self.false_cause |= !is_overtaken(&error);
             refusal(&error)
@@ -40,6 +44,12 @@ impl CommandContext<'_> {
     fn enter(&mut self, directive: Directive, signed: &SignedDirective) -> Decision {
         let hash = Directive::hash_of(signed);
         self.check_chain(&directive)?;
+        if let Some(repair) = directive.order.repair() {
+            self.repair(repair, directive.issued);
+            self.store_directive(hash, directive, signed);
+            return Ok(self.changed());
+        }
+
         let reach = self.state.reach(&directive.order);
         self.keep_a_voter_beside(&reach)?;
         self.store_directive(hash, directive, signed);

@@ -14,6 +14,7 @@ use verbund_model::resource::{Action, Der, DirectiveSignature, Proposal, SignedD
 use verbund_model::{Accepted, Hash, KeyId, Refusal};
 
 use super::directive::refusal;
+use super::repair::refuse_repair;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::limits::MAX_DRAFTS;
 
@@ -91,7 +92,9 @@ impl CommandContext<'_> {
     /// or if anybody else signed.
     fn check_draft(&self, signed: &SignedDirective) -> Result<BTreeSet<KeyId>, Refusal> {
         let federation = self.federation();
-        let directive = Directive::for_federation(&signed.payload.0, federation)
+        // A repair is for a log that accepts no writes, so it travels as a file.
+        let directive = refuse_repair(signed)
+            .and_then(|()| Directive::for_federation(&signed.payload.0, federation))
             .map_err(|error| refusal(&error))?;
         if directive.generation != federation.generation {
             let (found, current) = (directive.generation, federation.generation);

@@ -5,7 +5,8 @@
 //! records it, so it must be safe in any order with the other entries. A new anchor may only take
 //! effect once every node knows it. Waiting for a quorum does no harm: after the agreement, the old
 //! anchors only cover CAs that the state names, so a stolen anchor key is useless. A site in the
-//! wrong hands is excluded, which needs no quorum.
+//! wrong hands is excluded, which needs no quorum. Only an expired root needs a directive
+//! ([`super::repair`]).
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self, Phrase, Whole};
@@ -19,6 +20,7 @@ use verbund_model::{Accepted, Algorithm, KeyId, PublicKey, Refusal, SiteName};
 
 use super::rotation::check_room;
 use crate::command_context::{CommandContext, Decision, check_key, conflict, invalid, within};
+use crate::format::REPAIRS;
 use crate::limits::{MAX_ANCHORS, MAX_RETIRED};
 use crate::object::label;
 use crate::tables::{Mark, Marked};
@@ -160,7 +162,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Fails until every node trusts the anchor above a CA that is about to issue.
+    /// Fails until every node trusts the anchor above a CA that is about to issue. Nodes of lost
+    /// sites learn it from their peers when they return.
     pub(crate) fn check_trusted(&self, site: &Site, ca: &KeyId) -> Result<(), Refusal> {
         let Some(succession) =
             site.succession.as_ref().filter(|next| next.authorities.contains(ca))
@@ -170,7 +173,8 @@ impl CommandContext<'_> {
         let awaited = self
             .state
             .active_nodes()
-            .filter(|(node, _)| succession.awaited.contains(&node.value.id));
+            .filter(|(node, _)| succession.awaited.contains(&node.value.id))
+            .filter(|(_, of)| self.state.format() < REPAIRS || !self.state.is_lost(&of.value.name));
         let awaited: Vec<Whole> = awaited
             .map(|(node, site)| Whole(phrase::node_of_site(node.value.id, &site.value.name)))
             .collect();

@@ -43,6 +43,7 @@ mod random_placements;
 mod reasons;
 mod recoveries;
 mod refusals;
+mod repairs;
 mod reviews;
 mod rotation;
 mod runs;

@@ -328,3 +328,17 @@ fn old_sign_ins_leave_the_state() {
             && state.key(&new.id).is_none()
     );
 }
+
+#[test]
+fn expired_sign_in_does_not_return_with_the_time() {
+    let mut scene = Scene::new();
+    scene.market.scenario.federation.switch_all_on();
+    let (key, sign_in) = scene.draft(&[UserRole::Softwarebetreiber]);
+    let f = &mut scene.market.scenario.federation;
+    f.act(&scene.portal, Command::Apply { resource: WrittenResource::SignIn(sign_in) });
+    assert!(!f.state.author_key(&key.id, f.clock).unwrap().revoked);
+
+    let right = crate::repairs::jump(f, 30);
+    crate::repairs::set_back(f, right);
+    assert!(f.state.author_key(&key.id, right).unwrap().revoked);
+}

@@ -253,6 +253,7 @@ sentences! {
     ca_issues() "it is the CA that issues now: activate another one first";
     ca_never_issued() "it never issued: withdraw it";
     anchor_is_replaced() "the site's trust anchor is being replaced already: finish that, or take it back";
+    no_expired_root(site) "no expired root of site {site} has signed the new one";
     link_of_another() "it is for another name or key than the new root's";
     has_own_root() "the site has a root of its own, which is to issue a link to the next one";
     only_nodes_trust() "only a node says whom it trusts";

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Der, Millis, Recovery};
+use super::{Der, Millis, Recovery, Repair};
 use crate::id::{Hash, KeyId, NodeId, OrgName, SiteName};
 
 /// An excluded site with all nodes and keys by which others could trust it. The directive contains
@@ -58,6 +58,13 @@ pub enum Order {
     /// Founds the next generation of the federation from one surviving node, because the quorum is
     /// permanently lost.
     Recover(Recovery),
+    /// Ends a stall without a recovery. Needs log format 8.
+    Repair {
+        /// The step to take.
+        repair: Repair,
+        /// Reason for the repair, 1 to 1,000 characters.
+        reason: String,
+    },
 }
 
 impl Order {
@@ -69,7 +76,7 @@ impl Order {
                 vec![ExcludedSite { site: site.clone(), nodes: nodes.clone(), keys: keys.clone() }]
             }
             Self::ExcludeOrganisation { sites, .. } => sites.clone(),
-            Self::Recover(_) => Vec::new(),
+            Self::Recover(_) | Self::Repair { .. } => Vec::new(),
         }
     }
 
@@ -80,7 +87,7 @@ impl Order {
             Self::ExcludeOrganisation { organisation, below, .. } => {
                 below.iter().chain([organisation]).cloned().collect()
             }
-            Self::ExcludeSite { .. } | Self::Recover(_) => BTreeSet::new(),
+            Self::ExcludeSite { .. } | Self::Recover(_) | Self::Repair { .. } => BTreeSet::new(),
         }
     }
 
@@ -106,14 +113,29 @@ impl Order {
     pub const fn recovery(&self) -> Option<&Recovery> {
         match self {
             Self::Recover(recovery) => Some(recovery),
-            Self::ExcludeSite { .. } | Self::ExcludeOrganisation { .. } => None,
+            Self::ExcludeSite { .. } | Self::ExcludeOrganisation { .. } | Self::Repair { .. } => {
+                None
+            }
         }
+    }
+
+    /// Returns the repair, if it is one.
+    #[must_use]
+    pub const fn repair(&self) -> Option<&Repair> {
+        if let Self::Repair { repair, .. } = self { Some(repair) } else { None }
+    }
+
+    #[must_use]
+    pub const fn is_exclusion(&self) -> bool {
+        matches!(self, Self::ExcludeSite { .. } | Self::ExcludeOrganisation { .. })
     }
 
     #[must_use]
     pub fn reason(&self) -> &str {
         match self {
-            Self::ExcludeSite { reason, .. } | Self::ExcludeOrganisation { reason, .. } => reason,
+            Self::ExcludeSite { reason, .. }
+            | Self::ExcludeOrganisation { reason, .. }
+            | Self::Repair { reason, .. } => reason,
             Self::Recover(recovery) => &recovery.reason,
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use verbund_identity::directive;
-use verbund_model::resource::SignedLogEnd;
+use verbund_model::resource::{Millis, SignedLogEnd};
 use verbund_model::{KeyId, NodeId};
 
 use super::NodeHandle;
@@ -51,6 +51,18 @@ impl NodeHandle {
     #[must_use]
     pub fn has_heard(&self) -> bool {
         self.0.local.participation.has_heard()
+    }
+
+    /// Returns the time with which this node would stamp an entry.
+    #[must_use]
+    pub fn time(&self) -> Millis {
+        self.0.local.federation_time()
+    }
+
+    /// Returns how far the clocks have jumped ahead of that time. A directive can confirm it.
+    #[must_use]
+    pub fn clock_jump(&self) -> Option<Millis> {
+        self.0.local.peer_clocks.common_jump(self.0.local.clock.now())
     }
 
     /// Returns true if this node's store came from a backup. The node does not take part until a

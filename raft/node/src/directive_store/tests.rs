@@ -246,3 +246,24 @@ fn peers_get_only_what_they_lack() {
         "a peer that only knows the directive needs no receipts"
     );
 }
+
+#[test]
+fn waiver_counts_for_a_day_in_its_generation() {
+    const DAY: Millis = 24 * 60 * 60 * 1000;
+    let (key, (_dir, store)) = (SoftwareKey::generate(Algorithm::P384).unwrap(), store());
+    let held = open(&store);
+    assert!(!held.waives_wait(DAY));
+
+    let repair = verbund_model::resource::Repair::WaiveWait {};
+    let waiver = Directive {
+        order: DirectiveAction::Repair { repair, reason: "blackout".to_owned() },
+        issued: DAY,
+        ..Directive::from_payload(&exclusion(&key, "ost").payload.0).unwrap()
+    };
+    let signed = SignedDirective { payload: Der(waiver.to_payload()), signatures: Vec::new() };
+    held.hold(waiver, signed, federation(&key), DAY);
+
+    let waives = [0, DAY, 2 * DAY, 2 * DAY + 1].map(|now| held.waives_wait(now));
+    assert_eq!(waives, [false, true, true, false]);
+    assert!(!held.of_generation(1).waives_wait(DAY));
+}

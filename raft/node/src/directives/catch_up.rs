@@ -190,7 +190,8 @@ impl DirectiveCatchUp {
         let has_voters = voters.iter().filter(counts).count() * 2 > voters.len();
 
         sites.retain(|node, site| answered.contains(node) || !self.silent_before.contains(site));
-        has_voters && self.is_majority(&sites, answered)
+        let is_waived = self.transport.directive_store.waives_wait(self.local.clock.now());
+        has_voters && (is_waived || self.is_majority(&sites, answered))
     }
 
     /// Like [`Self::sites`], from a roster.

@@ -10,14 +10,14 @@ use verbund_identity::directive::{self, Directive, DirectiveError};
 use verbund_identity::receipt::MAX_RECEIPT;
 use verbund_identity::{Receipt, SignatureVerifier as _, SignedReceipt};
 use verbund_model::resource::{
-    Federation, Millis, NodeStanding, RecordedDirective, Recovery, SignedDirective,
+    Federation, Millis, NodeStanding, RecordedDirective, Recovery, Repair, SignedDirective,
 };
-use verbund_model::{Hash, NodeId, SiteName};
+use verbund_model::{Hash, NodeId, SiteName, phrase};
 
 use super::gossip::{AnswerHandler, DirectiveGossip};
 use super::message::MOST_IN_MESSAGE;
 use super::refused::NotTaken;
-use crate::directive_store::{DirectiveStore, MAX_DIRECTIVES, Unanswered};
+use crate::directive_store::{DirectiveStore, MAX_DIRECTIVES, Unanswered, is_recent};
 use crate::integrity::HeadTracker;
 use crate::local::ended::{Ended, judge};
 use crate::local::proto::DirectivesMessage;
@@ -106,6 +106,10 @@ impl DirectiveHandler {
         if self.directive_store.is_full() {
             return Err(NotTaken::Full { most: MAX_DIRECTIVES });
         }
+        self.directive_store.check_repair(&directive, &state).map_err(NotTaken::Unfit)?;
+        if from.is_none() && state.directive(&hash).is_none() {
+            self.check_roots(&directive).map_err(NotTaken::Unfit)?;
+        }
         if self.survives(&directive) {
             return self.survive(hash, directive, signed, federation).await;
         }
@@ -113,6 +117,22 @@ impl DirectiveHandler {
         // Run it in a separate task, so that a cancelled caller does not interrupt it halfway.
         let work = tokio::spawn(self.clone().act(from, hash, directive, signed, federation));
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
+    }
+
+    /// Fails if a directive has new roots, and none of them counts.
+    fn check_roots(&self, directive: &Directive) -> Result<(), DirectiveError> {
+        let state = self.local.published.state();
+        let roots = directive.order.repair().map(Repair::roots).unwrap_or_default();
+        let counts =
+            |new| state.with_new_root(new, directive.issued, &*self.local.verifier).is_some();
+
+        match roots.first() {
+            Some(first) if !roots.iter().any(counts) => {
+                let reason = phrase::no_expired_root(&first.site);
+                Err(DirectiveError::Rule { field: "roots", reason })
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Enforces the exclusions that the log has recorded, but this node does not hold. Some were
@@ -161,7 +181,13 @@ impl DirectiveHandler {
         federation: Federation,
     ) -> Result<AcceptedDirective, NotTaken> {
         let (number, told, heard) = (directive.number, signed.clone(), self.local.clock.now());
+        let confirms_clock = matches!(directive.order.repair(), Some(Repair::SetTime { .. }))
+            && is_recent(&directive, heard);
         let is_new = self.directive_store.hold(directive, signed, federation, heard);
+        if is_new && confirms_clock {
+            self.local.peer_clocks.confirm(heard);
+        }
+
         // The peer that sent the directive also sends it to all others, unless the directive
         // excludes that peer.
         if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {

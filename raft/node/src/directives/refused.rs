@@ -25,6 +25,9 @@ pub enum NotTaken {
     /// This node is the survivor of a recovery, and cannot accept it.
     #[error("the surviving node rejects the recovery: {why}")]
     NotRecovered { why: String },
+    /// A repair does not fit this node's state. It may fit later.
+    #[error(transparent)]
+    Unfit(DirectiveError),
     /// The directive is not on disk, so other nodes must not rely on this one.
     #[error("cannot write the directive to disk, so a restart would lose it: {why}")]
     Disk { why: String },
@@ -40,6 +43,7 @@ impl NotTaken {
                 DirectiveError::WrongSet { .. } | DirectiveError::WrongGeneration { .. }
             ),
             Self::Ahead { .. }
+            | Self::Unfit(_)
             | Self::Full { .. }
             | Self::Disk { .. }
             | Self::NotRecovered { .. } => false,

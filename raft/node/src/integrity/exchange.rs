@@ -211,7 +211,7 @@ impl Exchange {
         let active: BTreeSet<NodeId> =
             state.active_nodes().map(|(node, _)| node.value.id).collect();
         let is_gone = |node: &NodeId| !active.contains(node) && state.node(node).is_some();
-        self.local.peer_clocks.follow(others.iter().copied().collect(), is_gone);
+        self.local.peer_clocks.follow(self.local.id, state.membership().0.voters(), is_gone);
         self.head_tracker.forget(is_gone);
         // Read the time regularly, so that an idle node also notices a jump of its clock.
         self.local.federation_time();

@@ -1,4 +1,8 @@
 //! The node's own clock, which tests can replace, and the time on which most voters agree.
+//!
+//! Sites may share a time server, so a majority of clocks can be wrong together. After one entry
+//! from the future, every envelope has expired. So each node compares its clock with the boot
+//! clock, and ignores a jump ahead until it is confirmed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -48,51 +52,102 @@ pub(crate) struct PeerClocks(Mutex<Reports>);
 struct Reports {
     /// The other voters. Only their clocks count.
     voters: BTreeSet<NodeId>,
+    /// True if this node has no vote.
+    is_learner: bool,
     /// Each node's clock, and when it was reported.
-    clocks: BTreeMap<NodeId, (Millis, Tick)>,
+    clocks: BTreeMap<NodeId, (Reading, Tick)>,
     /// When each node last refused an entry of this leader because of its timestamp.
     refusals: BTreeMap<NodeId, Tick>,
-    /// The federation's time when it was last asked for, and when that was.
-    last_time: Option<(Millis, Tick)>,
+    accepted: Option<Accepted>,
+}
+
+#[derive(Clone, Copy)]
+struct Reading {
+    clock: Millis,
+    /// The same without an unconfirmed jump.
+    steady: Millis,
+}
+
+/// The last reading of this node's clock that was not an unconfirmed jump.
+#[derive(Clone, Copy)]
+struct Accepted {
+    clock: Millis,
+    /// The reading if the clock had never been set back. A return to it is not a jump.
+    highest: Millis,
+    at: Tick,
+}
+
+const fn agree(one: Millis, other: Millis) -> bool {
+    one.abs_diff(other) <= TOLERANCE
 }
 
 impl Reports {
     /// Returns the current reading of each node's clock, and the age of its report.
-    fn readings(&self, now: Tick) -> impl Iterator<Item = (NodeId, Millis, Tick)> {
-        self.clocks.iter().map(move |(node, (clock, heard))| {
+    fn readings(&self, now: Tick) -> impl Iterator<Item = (NodeId, Reading, Tick)> {
+        self.clocks.iter().map(move |(node, (reading, heard))| {
             let ago = now.saturating_sub(*heard);
-            (*node, clock.saturating_add(ago), ago)
+            let [clock, steady] =
+                [reading.clock, reading.steady].map(|time| time.saturating_add(ago));
+            (*node, Reading { clock, steady }, ago)
         })
     }
 
-    /// Returns `own`, or the median of the voters' clocks if the two disagree.
-    fn time_of_voters(&self, own: Millis, now: Tick) -> Millis {
-        let counts = |(node, clock, ago): (NodeId, Millis, Tick)| {
-            (ago <= FRESH && self.voters.contains(&node)).then_some(clock)
-        };
-        let mut clocks: Vec<Millis> = self.readings(now).filter_map(counts).chain([own]).collect();
+    /// Returns the recent readings of the other voters.
+    fn of_voters(&self, now: Tick) -> impl Iterator<Item = Reading> {
+        self.readings(now).filter_map(|(node, reading, ago)| {
+            (ago <= FRESH && self.voters.contains(&node)).then_some(reading)
+        })
+    }
+
+    /// Returns the readings that can confirm a jump. The only voter uses those of all other nodes,
+    /// but they cannot move its time.
+    fn witnesses(&self, now: Tick) -> Vec<Reading> {
+        if self.voters.is_empty() {
+            self.readings(now).map(|(_, reading, _)| reading).collect()
+        } else {
+            self.of_voters(now).collect()
+        }
+    }
+
+    /// Returns true if most other clocks show `own` without a jump, so this one was corrected. A
+    /// common jump is confirmed once it `has_lasted` as long as it is wide: if it is wrong after
+    /// all, writes stop for no longer than the voters have waited.
+    fn confirms(&self, own: Millis, has_lasted: bool, now: Tick) -> bool {
+        let is_only_node = self.voters.is_empty() && self.clocks.is_empty();
+        let witnesses = self.witnesses(now);
+        let confirms =
+            |other: &&Reading| agree(own, other.steady) || (has_lasted && agree(own, other.clock));
+
+        is_only_node || witnesses.iter().filter(confirms).count() * 2 > witnesses.len()
+    }
+
+    /// Returns `own`, unless it has jumped ahead without confirmation. Then the time continues from
+    /// before the jump.
+    fn steady(&mut self, own: Millis, now: Tick) -> Millis {
+        let last = self.accepted.unwrap_or(Accepted { clock: own, highest: own, at: now });
+        let ago = now.saturating_sub(last.at);
+        let highest = last.highest.saturating_add(ago);
+
+        let jump = own.saturating_sub(highest);
+        if jump > TOLERANCE && !self.confirms(own, ago >= jump, now) {
+            return last.clock.saturating_add(ago);
+        }
+
+        let highest = if agree(own, highest) { own } else { highest.max(own) };
+        self.accepted = Some(Accepted { clock: own, highest, at: now });
+        own
+    }
+
+    fn federation_time(&mut self, own: Millis, now: Tick) -> Millis {
+        let own = self.steady(own, now);
+        let mut clocks: Vec<Millis> = self.of_voters(now).map(|other| other.steady).collect();
+        if !self.is_learner || clocks.is_empty() {
+            clocks.push(own);
+        }
         clocks.sort_unstable();
 
         let median = clocks[(clocks.len() - 1) / 2];
-        if own.abs_diff(median) > TOLERANCE { median } else { own }
-    }
-
-    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time
-    /// continues from before the jump.
-    ///
-    /// The only voter commits alone, and the log's time never goes back: after one entry from the
-    /// future, the other nodes would append nothing until that day. Their clocks only confirm a
-    /// jump, so they cannot move the time.
-    fn time_of_only_voter(&self, own: Millis, now: Tick) -> Millis {
-        let steady =
-            self.last_time.map_or(own, |(time, at)| time.saturating_add(now.saturating_sub(at)));
-        let has_jumped = own > steady.saturating_add(TOLERANCE);
-        let is_confirmed = || {
-            self.clocks.is_empty()
-                || self.readings(now).any(|(_, clock, _)| own.abs_diff(clock) <= TOLERANCE)
-        };
-
-        if has_jumped && !is_confirmed() { steady } else { own }
+        if agree(own, median) { own } else { median }
     }
 }
 
@@ -101,14 +156,43 @@ impl PeerClocks {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes the current reading of another node's clock.
-    pub(crate) fn note(&self, node: NodeId, clock: Millis) {
-        self.reports().clocks.insert(node, (clock, boottime()));
+    /// Notes the current reading of another node's clock, which includes an unconfirmed `jump`.
+    pub(crate) fn note(&self, node: NodeId, clock: Millis, jump: Millis) {
+        let reading = Reading { clock, steady: clock.saturating_sub(jump) };
+        self.reports().clocks.insert(node, (reading, boottime()));
     }
 
-    /// Sets the other voters, and forgets nodes that are no longer members.
-    pub(crate) fn follow(&self, voters: BTreeSet<NodeId>, is_gone: impl Fn(&NodeId) -> bool) {
+    /// Returns how far this node's clock has jumped ahead without confirmation.
+    pub(crate) fn jump(&self, own: Millis) -> Millis {
+        own.saturating_sub(self.reports().steady(own, boottime()))
+    }
+
+    /// Returns how far `own` is ahead of the federation's time, if another clock has made the same
+    /// jump, or if no other node answers.
+    pub(crate) fn common_jump(&self, own: Millis) -> Option<Millis> {
+        let (mut reports, now) = (self.reports(), boottime());
+        let ahead = own.saturating_sub(reports.federation_time(own, now));
+        let has_jumped = |other: &Reading| agree(own, other.clock) && !agree(own, other.steady);
+        let is_alone = reports.readings(now).all(|(_, _, ago)| ago > FRESH);
+
+        (ahead > TOLERANCE && (is_alone || reports.witnesses(now).iter().any(has_jumped)))
+            .then_some(ahead)
+    }
+
+    /// Accepts this node's clock as it is now.
+    pub(crate) fn confirm(&self, own: Millis) {
+        self.reports().accepted = Some(Accepted { clock: own, highest: own, at: boottime() });
+    }
+
+    /// Sets the voters, and forgets nodes that are no longer members.
+    pub(crate) fn follow(
+        &self,
+        me: NodeId,
+        mut voters: BTreeSet<NodeId>,
+        is_gone: impl Fn(&NodeId) -> bool,
+    ) {
         let mut reports = self.reports();
+        reports.is_learner = !voters.remove(&me);
         reports.voters = voters;
         reports.clocks.retain(|node, _| !is_gone(node));
         reports.refusals.retain(|node, _| !is_gone(node));
@@ -133,27 +217,18 @@ impl PeerClocks {
     pub(crate) fn ahead(&self, own: Millis) -> BTreeMap<NodeId, i64> {
         self.reports()
             .readings(boottime())
-            .map(|(node, clock, _)| (node, difference(own, clock)))
+            .map(|(node, other, _)| (node, difference(own, other.clock)))
             .collect()
     }
 
     /// Returns the federation's time. That is `own`, unless it differs from the median of the
     /// voters' clocks by more than [`TOLERANCE`]. Then it is the median, or the earlier of the two
-    /// in the middle.
+    /// in the middle. All clocks count without their unconfirmed jumps.
     ///
     /// So a leader whose clock jumps still creates timestamps that followers accept, and a follower
     /// with a wrong clock still accepts entries.
     pub(crate) fn federation_time(&self, own: Millis) -> Millis {
-        let (mut reports, now) = (self.reports(), boottime());
-        let is_only_voter = reports.voters.is_empty();
-
-        let time = if is_only_voter {
-            reports.time_of_only_voter(own, now)
-        } else {
-            reports.time_of_voters(own, now)
-        };
-        reports.last_time = Some((time, now));
-        time
+        self.reports().federation_time(own, boottime())
     }
 }
 
@@ -175,8 +250,8 @@ mod tests {
     fn time(own: Millis, others: &[Millis]) -> Millis {
         let clocks = PeerClocks::default();
         let nodes = (2..).map(NodeId).take(others.len());
-        clocks.follow(nodes.clone().collect(), |_| false);
-        nodes.zip(others).for_each(|(node, clock)| clocks.note(node, *clock));
+        clocks.follow(NodeId(1), nodes.clone().chain([NodeId(1)]).collect(), |_| false);
+        nodes.zip(others).for_each(|(node, clock)| clocks.note(node, *clock, 0));
         clocks.federation_time(own)
     }
 
@@ -216,7 +291,7 @@ mod tests {
     #[test]
     fn refusals_count_only_from_a_majority() {
         let clocks = PeerClocks::default();
-        clocks.follow([2, 3].map(NodeId).into(), |_| false);
+        clocks.follow(NodeId(1), [1, 2, 3].map(NodeId).into(), |_| false);
         clocks.note_refusal(NodeId(2));
         assert!(!clocks.majority_refuses());
         clocks.note_refusal(NodeId(3));
@@ -226,14 +301,14 @@ mod tests {
     #[test]
     fn clocks_of_non_voters_do_not_count() {
         let clocks = PeerClocks::default();
-        [2, 3].into_iter().for_each(|node| clocks.note(NodeId(node), NOW));
+        [2, 3].into_iter().for_each(|node| clocks.note(NodeId(node), NOW, 0));
         assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);
     }
 
     #[test]
     fn only_voter_follows_a_jump_ahead_once_another_clock_agrees() {
         let clocks = PeerClocks::default();
-        clocks.note(NodeId(2), NOW);
+        clocks.note(NodeId(2), NOW, 0);
         clocks.federation_time(NOW);
 
         assert!(is_about(clocks.federation_time(NOW + HOUR), NOW));
@@ -242,8 +317,56 @@ mod tests {
             "the next reading must ignore the jump, too"
         );
 
-        clocks.note(NodeId(2), NOW + HOUR);
+        clocks.note(NodeId(2), NOW + HOUR, 0);
         assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);
+    }
+
+    /// Returns one of three voters, whose clock was right at tick 0.
+    fn voter() -> Reports {
+        let mut reports = Reports { voters: [2, 3].map(NodeId).into(), ..Reports::default() };
+        reports.federation_time(NOW, 0);
+        reports
+    }
+
+    /// Returns the time at `tick` if all clocks show `clock`, and the others report `jumps`.
+    fn time_at(reports: &mut Reports, tick: Tick, clock: Millis, jumps: [Millis; 2]) -> Millis {
+        for (node, jump) in (2..).map(NodeId).zip(jumps) {
+            reports.clocks.insert(node, (Reading { clock, steady: clock - jump }, tick));
+        }
+        reports.federation_time(clock, tick)
+    }
+
+    #[test]
+    fn common_jump_counts_after_its_own_length() {
+        let mut voter = voter();
+        for tick in [1, HOUR - 1] {
+            assert_eq!(time_at(&mut voter, tick, NOW + HOUR + tick, [HOUR; 2]), NOW + tick);
+        }
+
+        time_at(&mut voter, HOUR, NOW + 2 * HOUR, [HOUR; 2]);
+        assert_eq!(voter.steady(NOW + 2 * HOUR, HOUR), NOW + 2 * HOUR);
+    }
+
+    #[test]
+    fn one_restarted_voter_does_not_confirm_a_jump() {
+        assert_eq!(time_at(&mut voter(), 0, NOW + HOUR, [0, HOUR]), NOW);
+        assert_eq!(time_at(&mut voter(), 0, NOW + HOUR, [0, 0]), NOW + HOUR);
+    }
+
+    #[test]
+    fn return_after_a_jump_back_is_not_a_jump() {
+        let mut voter = voter();
+        assert_eq!(voter.steady(NOW - HOUR, 0), NOW - HOUR);
+        assert_eq!(voter.steady(NOW, 0), NOW);
+        assert_eq!(voter.steady(NOW + HOUR, 0), NOW);
+    }
+
+    #[test]
+    fn slow_learner_uses_the_clock_of_the_only_voter() {
+        let clocks = PeerClocks::default();
+        clocks.follow(NodeId(2), [NodeId(1)].into(), |_| false);
+        clocks.note(NodeId(1), NOW, 0);
+        assert!(is_about(clocks.federation_time(NOW - HOUR), NOW));
     }
 
     #[test]

@@ -22,7 +22,7 @@ use crate::local::tamper::Defence;
 
 pub(crate) struct Gate {
     local: Arc<Local>,
-    directive_store: Arc<DirectiveStore>,
+    pub(crate) directive_store: Arc<DirectiveStore>,
     pub(crate) processes: Processes,
     /// The refusals that were logged recently.
     logged: Repeats,

@@ -254,6 +254,7 @@ impl Transport {
             }
         }
 
+        self.directive_store.replace_roots(&mut bundle, &state, &*self.local.verifier);
         self.directive_store.add_to(&mut bundle, &self.site);
         let closed = self.install(bundle, &current);
 

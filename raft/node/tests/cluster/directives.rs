@@ -34,7 +34,7 @@ fn unsigned(cluster: &Cluster, site: usize) -> SignedDirective {
     SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() }
 }
 
-fn sign(signed: &mut SignedDirective, key: &SoftwareKey) {
+pub fn sign(signed: &mut SignedDirective, key: &SoftwareKey) {
     let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
     add_signature(signed, key.public_key(), &signature, &AwsVerifier).unwrap();
 }

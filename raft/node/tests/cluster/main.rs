@@ -16,4 +16,5 @@ mod life;
 mod majorities;
 mod old_disks;
 mod recovery;
+mod repairs;
 mod restored;

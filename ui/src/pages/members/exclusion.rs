@@ -299,6 +299,10 @@ async fn to_sign(
     directive: &Directive,
     signed: &SignedDirective,
 ) -> Result<[Section; 2], Failure> {
+    if directive.order.repair().is_some() {
+        return Err(Failure::usage(t!("repair-not-on-page")));
+    }
+
     let text = String::from_utf8(to_file(signed))?;
     let carried = || vec![Field::Hidden("directive", text.clone())];
     let sure = || Field::Tick {
@@ -319,7 +323,7 @@ async fn to_sign(
     } else {
         let (action, mut button) = ("/exclusion/sign".to_owned(), t!("page-sign"));
         let mut fields = carried();
-        if need == 1 && directive.order.recovery().is_none() {
+        if need == 1 && directive.order.is_exclusion() {
             next.push(Block::Text(t!("page-yours-is-last")));
             fields.push(Field::Hidden(LAST, "yes".to_owned()));
             button = t!("page-sign-and-exclude");
@@ -425,7 +429,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
             .insert(0, Block::Alert { tone: Tone::Bad, title: t!("page-still-down"), lines: down });
     }
     to_do.extend(tasks::of_directive(ui, directive.number));
-    if view.recorded && view.order.recovery().is_none() {
+    if view.recorded && view.order.is_exclusion() {
         let fields = vec![Field::Hidden("hash", view.hash.to_string())];
         let (action, button) = ("/exclusion/report".to_owned(), t!("page-report"));
         to_do.push(Block::Text(t!("page-report-text")));
@@ -443,7 +447,9 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     ];
     sections.splice(2..2, hand_over::orphans(ui));
     let title = match &directive.order {
-        DirectiveAction::Recover(_) => heading(&directive::act(&directive.order)),
+        DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => {
+            heading(&directive::act(&directive.order))
+        }
         order => t!("page-is-excluded", who = report::whom(order)),
     };
     Ok(Some(Page { title, lead: vec![state], sections, ..Page::default() }))

@@ -45,7 +45,7 @@ impl Draft<'_> {
             DirectiveAction::ExcludeOrganisation { organisation, .. } => {
                 format!("?org={organisation}")
             }
-            DirectiveAction::Recover(_) => String::new(),
+            DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => String::new(),
         };
         Cell::link(t!("page-prepare-again"), format!("/exclusion{whom}"))
     }

@@ -60,7 +60,7 @@ pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
         DirectiveAction::ExcludeOrganisation { organisation, .. } => {
             Member::Organisation(organisation.clone())
         }
-        DirectiveAction::Recover(_) => return None,
+        DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => return None,
     };
     Some(member.exclusion(directive.order.reason().to_owned(), directive.accept_quorum_loss))
 }

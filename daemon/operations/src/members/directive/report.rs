@@ -52,11 +52,11 @@ impl Report {
         let options = Options { federation: Some(client.context().federation), at_least: None };
         // Verifying a long log takes a while, and the page must keep answering.
         let exclusion = tokio::task::spawn_blocking(move || read(file, &options, &named)).await??;
-        let recovery = view.as_ref().map(|view| view.order.recovery().is_some());
+        let is_other = view.as_ref().map(|view| !view.order.is_exclusion());
         match exclusion {
             Some(exclusion) => Ok(Some(Self { exclusion, view })),
-            None if recovery == Some(false) => Ok(None),
-            None => Err(none(wanted, recovery)),
+            None if is_other == Some(false) => Ok(None),
+            None => Err(none(wanted, is_other)),
         }
     }
 
@@ -78,10 +78,10 @@ fn read(export: File, options: &Options, wanted: &str) -> Result<Option<Exclusio
         .map_err(|bad| failure(&bad))
 }
 
-/// Returns the failure if there is nothing to report. `recovery` is true if the site's directive is
-/// a recovery, and `None` if the site has no such directive.
-fn none(wanted: &str, recovery: Option<bool>) -> Failure {
-    match recovery {
+/// Returns the failure if there is nothing to report. `is_other` is true if the site's directive is
+/// not an exclusion, and `None` if the site has no such directive.
+fn none(wanted: &str, is_other: Option<bool>) -> Failure {
+    match is_other {
         Some(true) => Failure::new(t!("report-recovery", directive = wanted)),
         Some(false) => Failure::new(t!("report-not-yet", directive = wanted))
             .remedy(t!("report-not-yet-remedy")),

@@ -14,6 +14,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, SiteEndpoint};
 use verbund_identity::Directive;
 use verbund_identity::directive::to_file;
+use verbund_model::resource::Repair;
 use verbund_model::{Hash, NodeId, SiteName};
 use verbund_texts::{local, t};
 
@@ -72,7 +73,8 @@ pub async fn submit(
     tell: &(dyn Fn(&str) + Sync),
 ) -> Result<Submission, Failure> {
     let Received { directive, signed } = received;
-    let mut endpoints = client.endpoints();
+    let roots = directive.order.repair().map(Repair::roots).unwrap_or_default();
+    let mut endpoints = client.endpoints_with(roots)?;
     if !sites.is_empty() {
         let names = join_all(endpoints.iter().map(site_of)).await;
         for site in sites.iter().filter(|site| !names.iter().flatten().any(|name| name == *site)) {
@@ -91,6 +93,11 @@ pub async fn submit(
     let (bytes, begun) = (Bytes::from(to_file(signed)), Instant::now());
     let mut progress = Progress::default();
     let taken_by = hand_in(&endpoints, &bytes, &excluded, begun, &mut progress, tell).await?;
+    if !roots.is_empty() {
+        // Sites with expired roots cannot pass it on to each other. Missing receipts show failures.
+        let each = endpoints.iter().map(|endpoint| endpoint.hand_in(bytes.clone()));
+        let _late = tokio::time::timeout(REACH, join_all(each)).await;
+    }
 
     let hash = Directive::hash_of(signed);
     Ok(Submission { hash, progress, endpoints, taken_by, excluded, bytes, begun })

@@ -17,6 +17,7 @@ use verbund_texts::{age, listed, t};
 use crate::action::Loss;
 use crate::cache::lists::Lists;
 use crate::changes::change;
+use crate::status::site_quorum;
 
 /// How far a node's clock may be ahead of the log's time, in milliseconds. The longest absence is
 /// shorter by this much, so that the log accepts it.
@@ -39,6 +40,10 @@ pub struct Preview {
     parallel: BTreeSet<WorkloadName>,
     /// How many more voters may be lost. `null` if there would be no quorum.
     spare: Option<usize>,
+    /// How many sites answer when the node is back.
+    sites_answer: usize,
+    /// How many sites must answer before a starting voter votes.
+    sites_needed: usize,
 }
 
 /// Returns the failure for a node that is not an active member.
@@ -125,6 +130,8 @@ impl Preview {
         let expected = status.sites.iter().flat_map(|site| &site.nodes).filter(is_expected);
         let voters =
             expected.filter(|one| status.voters.contains(&one.node) && status.answers(one)).count();
+        let (sites_answer, sites_needed) =
+            site_quorum(status, |one| one == node || !away.contains(&one));
         Ok(Self {
             node,
             site: site.site.clone(),
@@ -134,6 +141,8 @@ impl Preview {
             exclusive: BTreeSet::new(),
             parallel: BTreeSet::new(),
             spare: voters.checked_sub(status.quorum.needed as usize),
+            sites_answer,
+            sites_needed,
         })
     }
 
@@ -169,6 +178,13 @@ impl Preview {
             self.spare
                 .map_or_else(|| t!("away-no-quorum"), |spare| t!("away-spare", spare = spare)),
         );
+
+        let (have, need) = (self.sites_answer, self.sites_needed);
+        lines.push(if have < need {
+            t!("away-too-few-sites", have = have, need = need)
+        } else {
+            t!("away-sites", have = have, need = need)
+        });
 
         let heading = t!("away-heading", node = node, site = site, time = age(self.for_ms));
         lines.iter().fold(heading, |text, line| format!("{text}\n  - {line}"))
@@ -228,6 +244,12 @@ mod tests {
         let preview = preview(&status, &[], 1);
         assert_eq!(preview.check(&[]).unwrap_err().exit(), Exit::CheckFailed);
         preview.check(&[Loss::QuorumLoss]).unwrap();
+    }
+
+    #[test]
+    fn too_few_sites_for_a_restart_name_the_waiver() {
+        assert!(!preview(&status(), &[2], 1).text().contains("waive-wait"));
+        assert!(preview(&status(), &[2, 3], 1).text().contains("waive-wait"));
     }
 
     #[test]

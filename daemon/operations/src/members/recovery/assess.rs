@@ -59,6 +59,12 @@ impl Assessment {
             && configs.iter().all(|config| config.intersection(nodes).count() * 2 > config.len())
     }
 
+    /// Returns true if a majority of voters answered, but too few sites for a voter that starts.
+    #[must_use]
+    pub const fn lacks_only_sites(&self) -> bool {
+        self.have * 2 > self.voters && self.sites_answer * 2 <= self.sites
+    }
+
     /// Returns the last directive that any of the answering nodes has.
     #[must_use]
     pub fn last_directive(&self) -> Option<(u64, Hash)> {

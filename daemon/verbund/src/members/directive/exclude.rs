@@ -76,7 +76,7 @@ pub async fn exclude(app: &App, member: Member, options: Exclude) -> Result<Exit
     confirm_signature(app, &preview, &confirm)?;
 
     let signed = signing::sign(client, &preview).await?;
-    let out = out.unwrap_or_else(|| file_name(directive.number, &member, &signed));
+    let out = out.unwrap_or_else(|| file_name(directive.number, member.name(), &signed));
     verbund_config::files::create(&out, &to_file(&signed))?;
     let mut proposal = None;
     if let Some(audience) = delivery.audience() {
@@ -135,8 +135,12 @@ fn explain(delivery: &Delivery, signer: KeyId) {
 
 /// Returns the default name of a directive's file. A file of an earlier attempt must not stop an
 /// exclusion, so the name then includes the hash.
-fn file_name(number: u64, member: &Member, signed: &SignedDirective) -> PathBuf {
-    let stem = format!("directive-{number}-{}", member.name());
+pub(super) fn file_name(
+    number: u64,
+    about: impl std::fmt::Display,
+    signed: &SignedDirective,
+) -> PathBuf {
+    let stem = format!("directive-{number}-{about}");
     let usual = PathBuf::from(format!("{stem}.json"));
     if usual.exists() {
         return format!("{stem}-{}.json", Directive::hash_of(signed).short()).into();

@@ -100,6 +100,12 @@ impl Submitted {
             say(&t!("recover-still-to-do"));
             return Ok(());
         }
+        if let Some(repair) = directive.order.repair() {
+            if !repair.roots().is_empty() {
+                say(&t!("repair-roots-next"));
+            }
+            return Ok(());
+        }
 
         let unchanged = match impact {
             Some(impact) => Unchanged::read(client, impact).await,

@@ -32,6 +32,9 @@ pub async fn run(app: &App, wanted: FederationRecover) -> Result<Exit, Failure> 
     let found = gather(app).await?;
     say(&ends(&found));
     say(&missing(&found));
+    if found.lacks_only_sites() {
+        crate::output::warn(&t!("recover-waive-instead"));
+    }
 
     let reason = wanted.reason.unwrap_or_default();
     let request = Request { reason, absent: wanted.absent, survivor: wanted.survivor };

@@ -90,5 +90,8 @@ fn conclude(found: &Assessment) {
             say(&t!("recover-quorum-lost", have = have, voters = voters, site = site.as_str()));
         }
         say(&t!("recover-may-be-lost"));
+        if found.lacks_only_sites() {
+            say(&t!("recover-waive-instead"));
+        }
     }
 }

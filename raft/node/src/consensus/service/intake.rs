@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use openraft::async_runtime::WatchReceiver as _;
 use verbund_machine::VetError;
 use verbund_model::NodeId;
 use verbund_store::DiskWatch;
@@ -135,8 +136,9 @@ impl Intake {
         let time = self.local.federation_time();
         for entry in &part.entries {
             let Body::Command(command) = &entry.payload.body else { continue };
-            let ahead = stamp(&command.0).unwrap_or(0).saturating_sub(time);
-            if ahead > MAX_AHEAD {
+            let stamp = stamp(&command.0).unwrap_or(0);
+            let ahead = stamp.saturating_sub(time);
+            if ahead > MAX_AHEAD && !self.may_be_ahead(entry.log_id.index, stamp) {
                 // The timestamp comes from the leader that created the entry, which may not be the
                 // one that sends it.
                 let node = NodeId(entry.log_id.leader_id.node_id);
@@ -149,6 +151,20 @@ impl Intake {
             }
         }
         Ok(())
+    }
+
+    /// Returns true if an entry from the future is accepted: it is applied already, or coordinators
+    /// have ordered the way back from its time. A node without a vote accepts any, because it does
+    /// not help to commit them, and may not know the voters' clocks yet.
+    fn may_be_ahead(&self, index: u64, stamp: u64) -> bool {
+        let (state, me) = (self.local.published.state(), self.local.id);
+        let members = self.raft.metrics().borrow_watched().membership_config.clone();
+        let votes = members.voter_ids().any(|voter| voter == me.0)
+            || state.membership().0.voters().contains(&me);
+
+        !votes
+            || index <= state.applied().index
+            || self.gate.directive_store.sets_time_back(&state, stamp)
     }
 
     async fn vet(&self, part: &AppendEntries, leader: NodeId) -> Result<Verdict, PeerRefusal> {

@@ -1,0 +1,33 @@
+### Anordnungen, die einen Stillstand beenden.
+
+help-federation-set-time = Die Zeit des Verbunds auf die der Uhren stellen
+help-federation-waive-wait = Ohne Mehrheit der Standorte abstimmen lassen
+help-federation-set-time_reason = Grund für das Prüfprotokoll, 1 bis 1000 Zeichen.
+help-federation-set-time_out = Datei für die Anordnung (Vorgabe: directive-NUMMER-set-time.json).
+help-federation-waive-wait_reason = Grund für das Prüfprotokoll, 1 bis 1000 Zeichen.
+help-federation-waive-wait_out = Datei für die Anordnung (Vorgabe: directive-NUMMER-waive-wait.json).
+repair-check = Prüfen
+repair-time = die Zeit des Logs von { $time } auf die der Uhren stellen
+repair-time-check = Gehen die Uhren der stimmberechtigten Knoten jetzt richtig? Zurückstellen beendet alle Anmeldungen.
+repair-time-reason = die Uhren gingen falsch
+repair-clocks-differ = die Uhren dieser Maschine und des Standorts weichen um { $difference } ab
+repair-clocks-differ-remedy = Die falsche Uhr richten (NTP), dann den Befehl wiederholen.
+repair-roots = die abgelaufene Wurzel von { $sites } ersetzen
+repair-roots-check = Liest jeder Standort am Telefon diesen Pin vor?
+repair-roots-reason = die Wurzel ist abgelaufen
+repair-roots-next = Noch zu tun an diesen Standorten: jedem Kontext den neuen Pin geben (verbund context add NAME --replace --pin PIN) und jedem Agenten eine neue agent.json (verbund cluster enrol NAME). Hat einer von ihnen die Anordnung nicht bestätigt, reicht sein Betreiber die Datei dort ein (verbund submit DATEI).
+root-expired-next = Die bisherige Wurzel ist abgelaufen. Die CA von der neuen signieren lassen (verbund keys rotate ca renew) und den Daemon starten, bevor die Koordinatoren unterschreiben.
+replace-root-each = für jede Datei einen --fingerprint angeben, in derselben Reihenfolge
+replace-root-several = nur abgelaufene Wurzeln lassen sich gemeinsam ersetzen; die anderen Dateien einzeln angeben
+repair-wait = stimmberechtigte Knoten 24 Stunden lang ohne Mehrheit der Standorte starten lassen
+repair-wait-check = Haben Sie einen Ausschluss oder eine Neugründung mit dieser oder einer höheren Nummer unterschrieben? Dann nicht unterschreiben, sondern jene Anordnung einreichen.
+repair-wait-reason = zu wenige Standorte antworten
+recover-waive-instead = Eine Neugründung ist nicht nötig, denn die Mehrheit der stimmberechtigten Knoten antwortet. Warten sie auf weitere Standorte, geht es so ohne Verlust weiter: verbund federation waive-wait
+alarm-clocks-jumped = Die Uhren sind um { $ahead } vorgesprungen. Der Verbund behält seine Zeit, darum können Änderungen abgelehnt werden. Gehen die Uhren falsch, den Zeitserver richten. Gehen sie richtig, führt ein Koordinator aus: verbund federation set-time
+alarm-log-time-ahead = Die Zeit des Logs ist den Uhren um { $ahead } voraus, darum können Änderungen als abgelaufen abgelehnt werden. Gehen die Uhren falsch, diese richten. Gehen sie richtig, führt ein Koordinator aus: verbund federation set-time
+alarm-voter-waits = Ein stimmberechtigter Knoten ist gestartet und stimmt erst ab, wenn { $need } Standorte antworten (jetzt: { $have }). Weitere Standorte starten. Geht das nicht, führt ein Koordinator aus: verbund federation waive-wait
+status-site-quorum = Standorte
+status-site-quorum-value = { $have } erreichbar, { $need } nötig zum Start eines stimmberechtigten Knotens
+away-sites = Standorte: { $have } erreichbar, { $need } nötig zum Start eines stimmberechtigten Knotens.
+away-too-few-sites = Standorte: nur { $have } erreichbar, { $need } nötig zum Start eines stimmberechtigten Knotens. Wartet er, führt ein Koordinator aus: verbund federation waive-wait
+repair-not-on-page = diese Anordnung ist kein Ausschluss. Mit „verbund approve DATEI“ unterschreiben und mit „verbund submit DATEI“ einreichen

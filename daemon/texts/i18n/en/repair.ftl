@@ -1,0 +1,33 @@
+### Directives that end a stall.
+
+help-federation-set-time = Set the federation's time to that of the clocks
+help-federation-waive-wait = Let voters start without a majority of sites
+help-federation-set-time_reason = Reason for the audit log, 1 to 1000 characters.
+help-federation-set-time_out = File for the directive (default: directive-NUMBER-set-time.json).
+help-federation-waive-wait_reason = Reason for the audit log, 1 to 1000 characters.
+help-federation-waive-wait_out = File for the directive (default: directive-NUMBER-waive-wait.json).
+repair-check = Check
+repair-time = set the log's time from { $time } to that of the clocks
+repair-time-check = Are the voters' clocks right now? Setting the time back ends all sign-ins.
+repair-time-reason = the clocks were wrong
+repair-clocks-differ = the clocks of this machine and the site differ by { $difference }
+repair-clocks-differ-remedy = Correct the wrong clock (NTP), then repeat the command.
+repair-roots = replace the expired root of { $sites }
+repair-roots-check = Does each site read out this pin by telephone?
+repair-roots-reason = the root has expired
+repair-roots-next = Still to do at these sites: give each context the new pin (verbund context add NAME --replace --pin PIN), and each agent a new agent.json (verbund cluster enrol NAME). If one of them has not confirmed the directive, its operator submits the file there (verbund submit FILE).
+root-expired-next = The present root has expired. Let the new one sign the CA (verbund keys rotate ca renew), and start the daemon before the coordinators sign.
+replace-root-each = give one --fingerprint for each file, in the same order
+replace-root-several = only expired roots can be replaced together; name the other files one at a time
+repair-wait = let voters start without a majority of sites for 24 hours
+repair-wait-check = Have you signed an exclusion or a recovery with this or a higher number? Then do not sign, and submit that one.
+repair-wait-reason = too few sites answer
+recover-waive-instead = No recovery is needed, because a majority of voters answers. If they wait for further sites, this lets them continue without any loss: verbund federation waive-wait
+alarm-clocks-jumped = The clocks have jumped ahead by { $ahead }. The federation keeps its time, so changes can be refused. If the clocks are wrong, correct the time server. If they are right, a coordinator runs: verbund federation set-time
+alarm-log-time-ahead = The log's time is { $ahead } ahead of the clocks, so changes can be refused as expired. If the clocks are wrong, correct them. If they are right, a coordinator runs: verbund federation set-time
+alarm-voter-waits = A voter has started, and does not vote until { $need } sites answer (now: { $have }). Start further sites. If that is not possible, a coordinator runs: verbund federation waive-wait
+status-site-quorum = Sites
+status-site-quorum-value = { $have } reachable, { $need } needed when a voter starts
+away-sites = Sites: { $have } reachable, { $need } needed when a voter starts.
+away-too-few-sites = Sites: only { $have } reachable, { $need } needed when a voter starts. If it waits, a coordinator runs: verbund federation waive-wait
+repair-not-on-page = this directive is not an exclusion. Sign it with "verbund approve FILE", and submit it with "verbund submit FILE"

@@ -1,0 +1,190 @@
+//! Wrong clocks, expired roots and a wide blackout end with the manual's steps, without a recovery.
+//! libfaketime shifts the time that the processes of one test see.
+
+use std::fs;
+use std::process::Command;
+
+use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT};
+
+use crate::sites::{found, join, site_with_pki, two_sites};
+
+/// Returns a user whose commands and daemons follow [`shift`].
+fn with_shifted_clock() -> UserCli {
+    let cli = UserCli::temporary().unwrap();
+    let folders = fs::read_dir("/usr/lib").unwrap().flatten();
+    let mut libraries = folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
+    let library = libraries.find(|path| path.exists()).expect("apt install faketime");
+
+    let script = format!(
+        "#!/bin/sh\nexport LD_PRELOAD={library:?} FAKETIME_TIMESTAMP_FILE={:?}\n\
+         export FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1\nexec {:?} \"$@\"\n",
+        cli.path("clock"),
+        cli.command(&[]).get_program()
+    );
+    // Another process writes the program. Children of other tests would keep it open and busy.
+    let (text, program) = (cli.path("shifted.txt"), cli.path("shifted"));
+    fs::write(&text, script).unwrap();
+    Said::of(Command::new("install").args([&text, &program])).unwrap().expect(0);
+
+    shift(&cli, 0);
+    cli.with_binary(program)
+}
+
+fn shift(cli: &UserCli, days: u32) {
+    fs::write(cli.path("clock.new"), format!("+{days}d\n")).unwrap();
+    fs::rename(cli.path("clock.new"), cli.path("clock")).unwrap();
+}
+
+fn call(cli: &UserCli, line: &str) -> Said {
+    cli.call(&line.split(' ').collect::<Vec<_>>())
+}
+
+fn three_voters(cli: &UserCli) -> ([Site; 3], [Process; 3]) {
+    let sites = ["nord", "sued", "west"].map(|name| site_with_pki(cli, name));
+    let daemons =
+        [found(cli, &sites[0]), join(cli, &sites[1], "DE-BY"), join(cli, &sites[2], "DE-NW")];
+    for context in ["one", "sued", "west"] {
+        cli.until(&["--context", context, "status"], |said| said.out.contains("3 of 3 voters"));
+    }
+    (sites, daemons)
+}
+
+/// Returns the command with which anna creates a user.
+fn write(cli: &UserCli, user: &str) -> String {
+    cli.new_key("user", user).unwrap();
+    format!("--context anna create user {user} --key {user}.pub --org dataport")
+}
+
+fn until_written(cli: &UserCli, user: &str) {
+    let is_there = |said: &Said| said.code == 0 || said.err.contains("exists");
+    cli.until(&write(cli, user).split(' ').collect::<Vec<_>>(), is_there);
+}
+
+fn until_alarm(cli: &UserCli, alarm: &str, command: &str) {
+    let said =
+        cli.until(&["--context", "one", "status"], |said| said.out.contains(alarm)).expect(3);
+    assert!(said.out.contains(command), "{}", said.all());
+}
+
+/// Runs a command that submits a directive. Receipts may be missing.
+#[track_caller]
+fn submit(cli: &UserCli, line: &str) {
+    let said = call(cli, line);
+    assert!(matches!(said.code, 0 | 4), "{}", said.all());
+}
+
+#[test]
+#[ignore = "long: make e2e WHAT=long"]
+fn common_jump_heals_alone_or_is_confirmed() {
+    let cli = &with_shifted_clock();
+    let _running = three_voters(cli);
+
+    shift(cli, 30);
+    until_alarm(cli, "clocks-jumped", "set-time");
+    assert_ne!(call(cli, &write(cli, "early")).code, 0);
+    shift(cli, 0);
+    until_written(cli, "corrected");
+
+    shift(cli, 30);
+    until_alarm(cli, "clocks-jumped", "set-time");
+    submit(cli, "--context one federation set-time --yes");
+    until_written(cli, "confirmed");
+}
+
+#[test]
+#[ignore = "long: make e2e WHAT=long"]
+fn time_is_set_back_with_a_voter_that_lacks_the_wrong_entries() {
+    let cli = &with_shifted_clock();
+    let ([nord, sued, west], daemons) = three_voters(cli);
+    drop(daemons);
+
+    shift(cli, 30);
+    let (_nord, at_sued) = (nord.serve(cli).unwrap(), sued.serve(cli).unwrap());
+    until_written(cli, "future");
+    drop(at_sued);
+
+    shift(cli, 0);
+    let _west = west.serve(cli).unwrap();
+    until_alarm(cli, "log-time-ahead", "set-time");
+    assert_ne!(call(cli, &write(cli, "stalled")).code, 0);
+
+    submit(cli, "--context one federation set-time --yes");
+    until_written(cli, "present");
+    assert!(call(cli, "--context west get users").expect(0).out.contains("future"));
+    assert!(!call(cli, "--context one status").out.contains("log-time-ahead"));
+
+    // The list verifies the audit log.
+    cli.until(&["--context", "one", "audit", "list"], |said| said.out.contains("present"));
+}
+
+#[test]
+#[ignore = "long: make e2e WHAT=long"]
+fn expired_roots_are_replaced_together_and_alone() {
+    let cli = &with_shifted_clock();
+    let (sites, daemons) = three_voters(cli);
+    drop(daemons);
+
+    shift(cli, 1830);
+    let mut refused = sites[0].serve(cli).unwrap();
+    assert!(!refused.wait(WAIT_TIMEOUT).unwrap().success());
+    assert!(refused.log_tail().contains("root prepare --out"), "{}", refused.log_tail());
+
+    let prepare = |site: &str| {
+        let rotate = |step: &str| call(cli, &format!("keys rotate {step} --data-dir {site}/data"));
+        let prepared = rotate(&format!("root prepare --out {site}.json -o json")).expect(8);
+        rotate("ca renew").expect(4);
+        prepared.json()["pin"].as_str().unwrap().to_owned()
+    };
+    let [nord, sued, west] = std::thread::scope(|scope| {
+        let each = ["nord", "sued", "west"].map(|site| scope.spawn(move || prepare(site)));
+        each.map(|thread| thread.join().unwrap())
+    });
+    let [_nord, at_sued, _west] = sites.each_ref().map(|site| site.serve(cli).unwrap());
+    let pin = |context: &str, pin: &str| {
+        call(cli, &format!("context add {context} --replace --pin {pin}")).expect(0);
+    };
+    for context in ["anna", "sued", "west"] {
+        cli.until(&["--context", context, "status"], |said| said.err.contains("replace-root"));
+    }
+
+    let replace = "--context one federation replace-root --yes";
+    submit(
+        cli,
+        &format!("{replace} nord.json sued.json --fingerprint {nord} --fingerprint {sued}"),
+    );
+    pin("anna", &nord);
+    until_written(cli, "two-roots");
+
+    // Control: nobody trusts the third root without a directive.
+    pin("one", &nord);
+    pin("west", &west);
+    assert!(call(cli, "--context one status").out.contains("2 of 3 voters"));
+
+    submit(cli, "--context west submit directive-1-replace-root.json --wait 1s");
+    submit(cli, &format!("{replace} west.json --fingerprint {west}"));
+    drop(at_sued);
+    until_written(cli, "three-roots");
+}
+
+#[test]
+#[ignore = "long: make e2e WHAT=long"]
+fn two_coordinators_waive_the_wait_after_a_blackout() {
+    let cli = &with_shifted_clock();
+    let ([nord, _], daemons) = two_sites(cli);
+    drop(daemons);
+
+    shift(cli, 2);
+    let _nord = nord.serve(cli).unwrap();
+    until_alarm(cli, "voter-waits", "waive-wait");
+    assert!(call(cli, "--context one federation recover --dry-run").err.contains("waive-wait"));
+
+    // Control: one signature changes nothing.
+    call(cli, "--context one federation waive-wait --out waiver.json --yes").expect(8);
+    assert!(!matches!(call(cli, "--context one submit waiver.json").code, 0 | 4));
+    assert_ne!(call(cli, &write(cli, "stalled")).code, 0);
+
+    call(cli, "--context two approve waiver.json --yes").expect(0);
+    submit(cli, "--context two submit waiver.json --wait 1s");
+    until_written(cli, "waived");
+    assert!(!call(cli, "--context one status").out.contains("voter-waits"));
+}
