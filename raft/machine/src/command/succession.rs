@@ -162,8 +162,8 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Fails until every node trusts the anchor above a CA that is about to issue. Nodes of lost
-    /// sites learn it from their peers when they return.
+    /// Fails until every node trusts the anchor above a CA that is about to issue. Stalled nodes
+    /// and lost sites learn it from their peers when they return.
     pub(crate) fn check_trusted(&self, site: &Site, ca: &KeyId) -> Result<(), Refusal> {
         let Some(succession) =
             site.succession.as_ref().filter(|next| next.authorities.contains(ca))
@@ -174,6 +174,7 @@ impl CommandContext<'_> {
             .state
             .active_nodes()
             .filter(|(node, _)| succession.awaited.contains(&node.value.id))
+            .filter(|(node, _)| !self.state.is_stalled(node.value.id))
             .filter(|(_, of)| self.state.format() < REPAIRS || !self.state.is_lost(&of.value.name));
         let awaited: Vec<Whole> = awaited
             .map(|(node, site)| Whole(phrase::node_of_site(node.value.id, &site.value.name)))
