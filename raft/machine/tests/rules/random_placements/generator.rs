@@ -840,6 +840,7 @@ impl Generator {
                 VoterFinding::LeaseEnded { generation, .. } => *generation += 1,
                 VoterFinding::Unreachable { presence, .. }
                 | VoterFinding::Returned { presence, .. } => *presence += 1,
+                VoterFinding::NodeProgress { number, .. } => *number += 1,
             }
         }
 
