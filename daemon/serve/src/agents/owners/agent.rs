@@ -14,8 +14,8 @@ use verbund_agent_core::{
 use verbund_identity::TrustDomain;
 use verbund_keys::{InitOptions, KdfParameters, Passphrase, SiteKeys};
 use verbund_machine::State;
-use verbund_model::Command;
 use verbund_model::resource::Usage;
+use verbund_model::{Command, WorkloadName};
 
 use super::application::OPERATORS;
 use super::cluster::{CLAIM, Cluster, SECRET};
