@@ -47,9 +47,7 @@ impl Port for Node {
 
     async fn until_leading(&self) {}
 
-    async fn until_applied(&self, _: u64) {
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    async fn until_applied(&self, _: u64) {}
 
     fn state(&self) -> Arc<State> {
         Arc::new(self.0.lock().unwrap().federation.state.clone())

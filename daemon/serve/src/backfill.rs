@@ -29,6 +29,8 @@ use chain::{Hashes, follow};
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Time limit for one part, so that a peer cannot stall the copy by sending slowly.
 const PART_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+/// So many records always fit into one answer.
+const SMALL_PART: u64 = 256;
 
 /// Fills gaps in the archive until the daemon stops.
 pub async fn run(node: NodeHandle, chain: Arc<Chain>, mut stop: watch::Receiver<bool>) {
@@ -103,7 +105,8 @@ async fn begin_here(node: &NodeHandle) {
 /// This node's link to a peer. Only [`Link::own_head`] is trusted.
 trait Link {
     fn own_head(&self) -> Head;
-    /// Returns `None` if the peer lacks some of the records.
+    /// Returns `None` if the peer lacks some of the records, and only the first ones if all are too
+    /// large for one answer.
     async fn records(&self, range: Range<u64>) -> io::Result<Option<Vec<Vec<u8>>>>;
     /// Returns `None` if the peer's release does not know the question.
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>>;
@@ -146,8 +149,16 @@ async fn fill_from(link: &impl Link, chain: &Chain, guesses: &mut Hashes) -> io:
     }
 
     while let Some(gap) = chain.start.gaps().pop() {
-        let part = chain.part_start(gap.end - 1).max(gap.start)..gap.end;
-        let Some(records) = link.records(part.clone()).await? else { return Ok(false) };
+        let mut part = chain.part_start(gap.end - 1).max(gap.start)..gap.end;
+        let records = loop {
+            let Some(records) = link.records(part.clone()).await? else { return Ok(false) };
+            let wanted = part.end - part.start;
+            if records.len() as u64 >= wanted || wanted <= SMALL_PART {
+                break records;
+            }
+            part.start += wanted / 2;
+        };
+
         let before = match link.chain_before(part.start).await? {
             Some(hash) => Some(hash),
             None => guess(link, chain, guesses, first..part.start).await?,
@@ -178,6 +189,7 @@ async fn guess(
     while next < range.end {
         let end = chain.part_end(next).min(range.end);
         let Some(records) = link.records(next..end).await? else { return Ok(None) };
+        let end = end.min(next + SMALL_PART.max(records.len() as u64));
         (hash, next) = (waiting(|| follow(hash, next..end, records.iter().map(Ok)))?, end);
         guesses.insert(next, hash);
     }

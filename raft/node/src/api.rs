@@ -142,13 +142,15 @@ impl NodeHandle {
 
     /// Fetches the audit records `first..=last` from a peer, at most a million, for a member that
     /// joined later. The caller must verify that they belong to the chain. Returns `None` if the
-    /// peer no longer has them. Fails if the peer stalls, or sends more than it was asked for.
+    /// peer no longer has them, and only the first ones if they exceed 256 MiB. Fails if the peer
+    /// stalls, or sends more than it was asked for.
     pub async fn fetch_records(
         &self,
         from: NodeId,
         first: u64,
         last: u64,
     ) -> Result<Option<Vec<Vec<u8>>>, String> {
+        const MAX_BYTES: usize = 256 << 20;
         const STALL: Duration = Duration::from_secs(60);
         let stalled = |_| format!("it sent nothing for {} s", STALL.as_secs());
         let fail = |status: tonic::Status| status.message().to_owned();
@@ -159,11 +161,14 @@ impl NodeHandle {
         let call = tokio::time::timeout(STALL, client.fetch(request)).await.map_err(stalled)?;
         let mut replies = call.map_err(fail)?.into_inner();
 
-        let mut records = Vec::new();
+        let (mut records, mut bytes) = (Vec::new(), 0);
         while first.saturating_add(records.len() as u64) <= last.saturating_add(1) {
             match tokio::time::timeout(STALL, replies.message()).await.map_err(stalled)? {
-                Ok(Some(reply)) => records.extend(reply.records.iter().map(|one| one.to_vec())),
-                Ok(None) => return Ok(Some(records)),
+                Ok(Some(reply)) if bytes <= MAX_BYTES => {
+                    bytes += reply.records.iter().map(Bytes::len).sum::<usize>();
+                    records.extend(reply.records.iter().map(|one| one.to_vec()));
+                }
+                Ok(_) => return Ok(Some(records)),
                 Err(status) if status.code() == tonic::Code::OutOfRange => return Ok(None),
                 Err(status) => return Err(fail(status)),
             }

@@ -33,6 +33,10 @@ impl<V: Voters> Port for Leader<V> {
         true
     }
 
+    async fn until_leading(&self) {}
+
+    async fn until_applied(&self, _: u64) {}
+
     fn state(&self) -> Arc<State> {
         self.node.state()
     }

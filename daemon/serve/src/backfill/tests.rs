@@ -13,6 +13,8 @@ use super::*;
 const HEADER: Header = Header { node: 1, federation: [0; 32] };
 const GENESIS: &[u8] = b"genesis";
 const RECORDS: u64 = 50;
+/// The number of records that fit into one answer.
+const ANSWER: usize = 300;
 
 fn record(index: u64) -> AuditRecord {
     let at = LogId { term: 1, node: 1, index };
@@ -31,8 +33,12 @@ struct Node {
 
 impl Node {
     fn with(records: impl Iterator<Item = u64>) -> Self {
+        Self::with_options(options(), records)
+    }
+
+    fn with_options(options: StoreOptions, records: impl Iterator<Item = u64>) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let store = Store::create(dir.path(), HEADER, options()).unwrap();
+        let store = Store::create(dir.path(), HEADER, options).unwrap();
         for index in records {
             store.archive().start_at(index).unwrap();
             store.archive().append(index, &record(index).to_bytes()).unwrap();
@@ -88,8 +94,9 @@ impl Source {
 
 impl Link for Source {
     fn own_head(&self) -> Head {
-        let chain = (0..RECORDS).fold(chain_start(GENESIS), |hash, at| record(at).chain(&hash));
-        Head { index: RECORDS - 1, chain, state: Hash::default() }
+        let next = self.node.store.archive().next().unwrap();
+        let chain = (0..next).fold(chain_start(GENESIS), |hash, at| record(at).chain(&hash));
+        Head { index: next - 1, chain, state: Hash::default() }
     }
 
     async fn records(&self, range: Range<u64>) -> io::Result<Option<Vec<Vec<u8>>>> {
@@ -97,6 +104,7 @@ impl Link for Source {
         self.budget.set(left.ok_or(io::ErrorKind::ConnectionReset)?);
 
         let mut records = self.node.read(range.clone());
+        records.iter_mut().for_each(|records| records.truncate(ANSWER));
         records.iter_mut().filter(|_| range.start == 17).for_each(self.lie);
         Ok(records)
     }
@@ -172,4 +180,15 @@ async fn copy_from_an_older_release_survives_broken_links() {
 async fn peer_without_the_first_record_is_skipped() {
     let source = Source::of(Node::with(9..RECORDS));
     assert!(!Node::with(44..RECORDS).fill_from(&source).await.unwrap());
+}
+
+#[tokio::test]
+async fn large_segment_is_copied_in_smaller_parts() {
+    let with = |records: Range<u64>| Node::with_options(StoreOptions::default(), records);
+    for is_older_release in [false, true] {
+        let source = Source { is_older_release, ..Source::of(with(0..1000)) };
+        let node = with(990..1000);
+        assert!(node.fill_from(&source).await.unwrap());
+        assert!(node.read(0..1000) == source.node.read(0..1000));
+    }
 }

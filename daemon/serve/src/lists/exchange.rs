@@ -241,7 +241,7 @@ mod tests {
 
         let check = async {
             tokio::time::sleep(INTERVAL / 2).await;
-            assert!(matches!(*calls.lock().unwrap(), [1, 8..]), "{calls:?}");
+            assert!(matches!(*calls.lock().unwrap(), [1, 8..=14]), "{calls:?}");
 
             lists.send_replace(1);
             tokio::time::sleep(Duration::from_secs(1)).await;
