@@ -47,6 +47,8 @@ const MULTIPLES: u64 = 8;
 const KEEP: u32 = 10;
 /// The number of latest exchanges from which a node's delay is calculated.
 const EXCHANGES: usize = 16;
+/// A node counts as silent after this many intervals without a message.
+const RECENT: u32 = 6;
 /// After this many exchanges without a message from a node, others are asked for its heads.
 const UNHEARD: u32 = 3;
 
@@ -406,9 +408,18 @@ impl HeadTracker {
 
     /// Returns the nodes that sent a message during the last few exchanges.
     pub(crate) fn answering(&self) -> BTreeSet<NodeId> {
-        let (known_heads, recent) = (self.known_heads(), 6 * self.settings.interval);
+        let (known_heads, recent) = (self.known_heads(), RECENT * self.settings.interval);
         let heard = known_heads.heard.iter().filter(|(_, (at, _))| at.elapsed() <= recent);
         heard.map(|(node, _)| *node).collect()
+    }
+
+    /// Returns the nodes that still begin exchanges, and whose disks are not full. A node whose disk
+    /// hangs only answers, because it writes between two exchanges.
+    pub(crate) fn working(&self) -> BTreeSet<NodeId> {
+        let (known_heads, recent) = (self.known_heads(), RECENT * self.settings.interval);
+        let is_full = |node: &NodeId| known_heads.low_disks.get(node).is_some_and(|disk| disk.full);
+        let calling = known_heads.called.iter().filter(|(_, at)| at.elapsed() <= recent);
+        calling.map(|(node, _)| *node).filter(|node| !is_full(node)).collect()
     }
 
     /// Returns the nodes that sent a message within `recent`, and whose disks have free space.

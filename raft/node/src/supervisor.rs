@@ -82,10 +82,8 @@ impl NodeHandle {
         let NodeParts { store, trust, connections, incoming, verifier, signer, clock } = parts;
         let genesis = State::from_genesis(&config.genesis)?;
         check_store(&store, &config, &genesis)?;
-        let mut raft_config =
-            config.timing.to_openraft(genesis.federation().value.id.to_string())?;
+        let raft_config = config.timing.to_openraft(genesis.federation().value.id.to_string())?;
         let local = local(&config, &genesis, &store, verifier, clock)?;
-        raft_config.enable_elect &= !local.participation.is_restored();
         let directive_store =
             DirectiveStore::open(store.tables().clone(), &local.federation, &*local.verifier)?;
         if let Some(ended) = judge(local.generation, &directive_store.proven(), &[]) {
@@ -262,7 +260,6 @@ impl NodeHandle {
         let DirectiveHandler { transport, gossip, site, .. } = &**directive_handler;
         let (directives_due, due) = mpsc::channel(DUE);
 
-        // Start this first, because it keeps the node out of elections.
         let catch_up = DirectiveCatchUp {
             local: local.clone(),
             gossip: gossip.clone(),

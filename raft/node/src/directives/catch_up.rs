@@ -42,7 +42,6 @@ impl DirectiveCatchUp {
     ///
     /// Sites that start together answer each other with the directives on their disks.
     pub(crate) async fn run(self) {
-        self.raft.runtime_config().elect(false);
         // Raft knows the voters only after it has read the disk. Without them, a founder would not
         // recognise itself. If Raft has stopped, this node stops, too.
         let _stopped = self.raft.with_raft_state(|_| ()).await;

@@ -53,6 +53,8 @@ pub(super) struct KnownHeads {
     /// For each other node, the time of its last message, and the index at which members last
     /// changed as far as it knows.
     pub(super) heard: BTreeMap<NodeId, (Instant, u64)>,
+    /// When each node last began an exchange itself.
+    pub(super) called: BTreeMap<NodeId, Instant>,
     /// The nodes whose disks are nearly full, as they last reported.
     pub(super) low_disks: BTreeMap<NodeId, LowDisk>,
     /// The duration of the last exchanges with each node.
@@ -94,6 +96,7 @@ impl KnownHeads {
             settled: BTreeMap::new(),
             relayed: NodeId(0),
             heard: BTreeMap::new(),
+            called: BTreeMap::new(),
             low_disks: BTreeMap::new(),
             lagging: BTreeMap::new(),
             leader_contact: LeaderContact::default(),
@@ -108,6 +111,7 @@ impl KnownHeads {
     /// Forgets the status of nodes that are no longer members. Evidence is kept.
     pub(super) fn forget_nodes(&mut self, is_gone: impl Fn(&NodeId) -> bool) {
         self.heard.retain(|node, _| !is_gone(node));
+        self.called.retain(|node, _| !is_gone(node));
         self.low_disks.retain(|node, _| !is_gone(node));
         self.asks.retain(|node, _| !is_gone(node));
         self.took.retain(|node, _| !is_gone(node));

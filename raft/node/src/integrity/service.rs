@@ -29,6 +29,7 @@ impl Calls for HeadsService {
         let peer = self.gate.admit(&request, Service::Heads)?;
         let message = request.into_inner();
         self.gate.processes.may_skip(peer, message.may_skip);
+        self.head_tracker.known_heads().called.insert(peer, Instant::now());
         self.head_tracker.take(peer, &message);
         let twice = self.gate.processes.runs_twice(peer, Instant::now()).map(Into::into);
         Ok(Response::new(proto::HeadsMessage { twice, ..self.head_tracker.answer(&message) }))

@@ -1,4 +1,6 @@
-//! Finds the nodes that are silent or append nothing, so that they give up their votes.
+//! Finds the nodes that are silent or cannot write, so that they give up their votes.
+//!
+//! Lagging does not count: a leader could withhold entries, and so choose the voters.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +20,8 @@ const FOLLOWS_AFTER: Tick = 10_000;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Condition {
     Follows,
-    /// The node is silent, has a full disk, or lags. It has applied the log up to this index.
-    StuckAt(Option<u64>),
+    /// The node is silent, or its disk is full or hangs.
+    Stuck,
 }
 
 /// The condition of each node, and when it began.
@@ -34,21 +36,14 @@ impl Progress {
         }
 
         // A voter that is cut off itself learns nothing about the others.
-        let mut answering = heads.answering();
-        answering.insert(local.id);
-        if voters.intersection(&answering).count() * 2 <= voters.len() {
+        let mut working = heads.working();
+        working.insert(local.id);
+        if voters.intersection(&working).count() * 2 <= voters.len() {
             return self.0.clear();
         }
 
-        let (heard, lagging, low_disks) = (heads.heard(), heads.lagging(), heads.low_disks());
-        let condition = |node: NodeId| {
-            let is_full = low_disks.get(&node).is_some_and(|disk| disk.full);
-            if answering.contains(&node) && !is_full && !lagging.contains_key(&node) {
-                Condition::Follows
-            } else {
-                Condition::StuckAt(heard.get(&node).and_then(|(_, signed)| *signed))
-            }
-        };
+        let condition =
+            |node| if working.contains(&node) { Condition::Follows } else { Condition::Stuck };
         let nodes = state.active_nodes().map(|(node, _)| node.value.id);
         self.note(nodes.map(|node| (node, condition(node))), now);
     }
@@ -65,7 +60,7 @@ impl Progress {
     /// `site_lost_after` is the longest time until a silent site counts as lost.
     pub(super) fn stalled(&self, site_lost_after: Tick, now: Tick) -> BTreeMap<NodeId, bool> {
         let decided = |(node, (condition, since)): (&NodeId, &(Condition, Tick))| {
-            let is_stalled = *condition != Condition::Follows;
+            let is_stalled = *condition == Condition::Stuck;
             let wait = if is_stalled { STALLED_AFTER.max(site_lost_after) } else { FOLLOWS_AFTER };
             (now.saturating_sub(*since) >= wait).then_some((*node, is_stalled))
         };
@@ -75,7 +70,7 @@ impl Progress {
 
 #[cfg(test)]
 mod tests {
-    use super::Condition::{Follows, StuckAt};
+    use super::Condition::{Follows, Stuck};
     use super::*;
 
     /// Returns the result after one condition every 10 s.
@@ -89,19 +84,19 @@ mod tests {
     }
 
     #[test]
-    fn node_without_progress_stalls_after_the_wait() {
-        assert_eq!(is_stalled(&[StuckAt(Some(7)); 3]), None);
-        assert_eq!(is_stalled(&[StuckAt(Some(7)); 4]), Some(true));
+    fn stuck_node_stalls_after_the_wait() {
+        assert_eq!(is_stalled(&[Stuck; 3]), None);
+        assert_eq!(is_stalled(&[Stuck; 4]), Some(true));
     }
 
     #[test]
-    fn node_that_catches_up_is_not_stalled() {
-        assert_eq!(is_stalled(&[7, 7, 8, 8, 9].map(|index| StuckAt(Some(index)))), None);
+    fn answer_restarts_the_wait() {
+        assert_eq!(is_stalled(&[Stuck, Stuck, Follows, Stuck, Stuck]), None);
     }
 
     #[test]
     fn one_answer_does_not_end_a_stall() {
-        assert_eq!(is_stalled(&[StuckAt(None), Follows]), None);
-        assert_eq!(is_stalled(&[StuckAt(None), Follows, Follows]), Some(false));
+        assert_eq!(is_stalled(&[Stuck, Follows]), None);
+        assert_eq!(is_stalled(&[Stuck, Follows, Follows]), Some(false));
     }
 }

@@ -139,29 +139,6 @@ impl Roster {
     pub(crate) fn nodes(&self) -> impl Iterator<Item = (NodeId, &SiteName)> {
         self.nodes.iter().map(|(id, node)| (*id, &node.site))
     }
-
-    /// Puts the listed anchors and addresses in place of those from the state.
-    pub(super) fn update(
-        &self,
-        state: &State,
-        networks: &BTreeSet<String>,
-        (bundle, routes): (&mut Bundle, &mut BTreeMap<NodeId, Route>),
-    ) {
-        let federation = &state.federation().value.name;
-        let domain_of =
-            |site: &SiteName| TrustDomain { site: site.clone(), federation: federation.clone() };
-
-        for (name, site) in &self.sites {
-            let domain = bundle.domains.entry(domain_of(name)).or_default();
-            domain.anchors = site.anchors.iter().map(|anchor| anchor.0.clone()).collect();
-            domain.leaving.clone_from(&site.leaving);
-            domain.refused_keys.extend(&site.retired);
-        }
-
-        for (id, node) in &self.nodes {
-            routes.insert(*id, route_to(domain_of(&node.site), *id, &node.addresses, networks));
-        }
-    }
 }
 
 /// A roster that follows from this node's state, by a chain of signatures.
@@ -178,6 +155,35 @@ pub(crate) struct ProvenRoster {
 impl ProvenRoster {
     pub(crate) fn of(state: &State) -> Self {
         Self { roster: Roster::of(state), signers: BTreeMap::new(), sites_agree: true }
+    }
+
+    /// Adds the listed sites, nodes and addresses. Replaces the anchors of known sites only if the
+    /// sites agree: otherwise voters could answer in their names, and lock the real ones out.
+    pub(super) fn add_to(
+        &self,
+        state: &State,
+        networks: &BTreeSet<String>,
+        (bundle, routes): (&mut Bundle, &mut BTreeMap<NodeId, Route>),
+    ) {
+        let federation = &state.federation().value.name;
+        let domain_of =
+            |site: &SiteName| TrustDomain { site: site.clone(), federation: federation.clone() };
+
+        let sites = self.roster.sites.iter();
+        for (name, site) in sites.filter(|(name, _)| self.sites_agree || state.site(name).is_none())
+        {
+            let domain = bundle.domains.entry(domain_of(name)).or_default();
+            domain.anchors = site.anchors.iter().map(|anchor| anchor.0.clone()).collect();
+            domain.leaving.clone_from(&site.leaving);
+            domain.refused_keys.extend(&site.retired);
+        }
+
+        for (id, node) in &self.roster.nodes {
+            let mut listed = route_to(domain_of(&node.site), *id, &node.addresses, networks);
+            let route = routes.entry(*id).or_insert_with(|| listed.clone());
+            listed.addresses.retain(|address| !route.addresses.contains(address));
+            route.addresses.extend(listed.addresses);
+        }
     }
 
     /// Returns the next step of the chain, if `signed` is newer and enough voters have signed it.

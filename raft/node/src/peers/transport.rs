@@ -240,8 +240,10 @@ impl Transport {
         };
         let mut voters = state.membership().0.voters();
         if let Some(proven) = self.roster() {
-            self.trust.set_profile(proven.roster.profile.clone());
-            proven.roster.update(&state, &self.networks, (&mut bundle, &mut routes));
+            if proven.sites_agree {
+                self.trust.set_profile(proven.roster.profile.clone());
+            }
+            proven.add_to(&state, &self.networks, (&mut bundle, &mut routes));
             routes.remove(&self.local.id);
             voters.extend(proven.roster.voters());
         }

@@ -351,7 +351,7 @@ impl Cluster {
     }
 
     /// Invites a site, requests its admission and approves it.
-    async fn admit_only(&mut self, address: Option<SocketAddr>) -> NodeId {
+    pub async fn admit_only(&mut self, address: Option<SocketAddr>) -> NodeId {
         self.admit_site(new_site(self.sites.len() + 1, address)).await
     }
 

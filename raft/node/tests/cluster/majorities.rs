@@ -184,4 +184,66 @@ async fn voter_waits_for_all_sites_after_a_long_time_off() {
     restart(&mut cluster, 0).await;
 
     assert!(!cluster.node(0).heard_directives(WAIT).await);
+    assert!(cluster.node(0).submit(cluster.entry("alone")).await.is_err());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn voters_alone_cannot_replace_the_anchor_of_a_known_site() {
+    // Three sites that never start leave the founder as the only voter.
+    let mut cluster = Cluster::of(1).await;
+    let victim = cluster.admit().await;
+    for _ in 0..3 {
+        cluster.admit_only(None).await;
+    }
+    until_signed(&cluster, 0).await;
+    let genuine = cluster.node(0).rosters().pop().unwrap();
+    cluster.kill(0).await;
+
+    let mut roster: serde_json::Value = serde_json::from_str(&genuine.roster).unwrap();
+    roster["index"] = u64::MAX.into();
+    for site in ["site-5", "invented"] {
+        roster["sites"][site] = roster["sites"]["site-1"].clone();
+    }
+    let mut forged = SignedRoster { roster: roster.to_string(), signatures: [].into() };
+    let mut signed_by = |site: usize| {
+        let signature = cluster.sites[site].node_key.sign(&forged.message()).unwrap();
+        forged.signatures.insert(NodeId(site as u64 + 1), Der(signature));
+        forged.clone()
+    };
+    let domains = || cluster.running(victim).trust.bundle().domains;
+    let anchors = |site: usize| domains()[&cluster.sites[site].domain].anchors.clone();
+
+    let by_voter = signed_by(0);
+    until("the node misses its leader", || cluster.node(victim).take_roster(&by_voter)).await;
+    until("the roster is in use", || domains().len() == 6).await;
+    assert_ne!(anchors(4), anchors(0));
+
+    assert!(cluster.node(victim).take_roster(&signed_by(2)));
+    until("control: most sites replace the anchor", || anchors(4) == anchors(0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn voters_find_a_node_stalled_unless_the_leader_could_be_the_cause() {
+    let mut cluster = Cluster::of(5).await;
+    let leader = cluster.leader().await;
+    let [dead, starved] = [1, 2].map(|step| (leader + step) % 5);
+    let (dead, ..) = cluster.kill(dead).await;
+    cluster.node(starved).tamper().ignore_leader(true);
+    cluster.must(leader, cluster.entry("missed")).await;
+
+    let state = cluster.node(leader).read_stale().0;
+    let statements = async |node| {
+        cluster.node(leader).find(&state.next_finding_about(node)).await.statements.len()
+    };
+    assert_eq!(statements(dead).await, 0, "a restart must not cost the vote");
+
+    let confirmed = async {
+        while statements(dead).await < 3 {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    };
+    tokio::time::timeout(TIMEOUT, confirmed).await.unwrap();
+    assert_eq!(statements(cluster.running(starved).id).await, 0);
 }

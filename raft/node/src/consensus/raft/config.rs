@@ -61,6 +61,8 @@ impl Timing {
             // A leader without a quorum stops its heartbeats after two election timeouts, so that
             // the others elect a new one (CheckQuorum).
             quorum_loss_probe_interval: Some(2 * millis(self.election_max)),
+            // A node first waits for directives. Otherwise a sole voter would lead at once.
+            enable_elect: false,
             enable_pre_vote: Some(true),
             // A restarted leader must win a new election.
             enable_leader_restore: Some(false),
