@@ -237,6 +237,15 @@ groups:
       action: "Der Agent erreicht den Daemon seines Standorts nicht, oder der Standort erreicht keine Mehrheit: verbund status."
       summary_en: "The agent {{ $labels.instance }} has no lease. Exclusive workloads have stopped there."
       action_en: "The agent does not reach its site's daemon, or the site does not reach a majority: verbund status."
+  - alert: VerbundAgentCannotReport
+    expr: increase(verbund_agent_failed_reports_total[6m]) > 0
+    for: 10m
+    labels: {severity: page}
+    annotations:
+      summary: "Meldungen des Agenten {{ $labels.instance }} scheitern. Der Verbund kennt nur einen alten Stand seines Clusters."
+      action: "Den Grund zeigt das Log: kubectl -n verbund-system logs deployment/verbund-agent. Seine Uhr und sein Datenverzeichnis prüfen."
+      summary_en: "Reports of the agent {{ $labels.instance }} fail. The federation has an outdated view of its cluster."
+      action_en: "The log shows the reason: kubectl -n verbund-system logs deployment/verbund-agent. Check its clock and its data directory."
   - alert: VerbundAgentRefused
     expr: increase(verbund_agent_failures_total[15m]) > 10
     for: 15m

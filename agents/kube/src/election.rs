@@ -90,14 +90,15 @@ impl Election {
     }
 
     /// Renews the Lease object until another agent is elected, and returns the name of that agent.
-    pub async fn lost(&mut self) -> String {
+    /// While this agent `hangs`, it only reads the object, so that the standby takes over.
+    pub async fn lost(&mut self, hangs: impl Fn() -> bool) -> String {
         loop {
             sleep(RENEW_INTERVAL).await;
-            if self.take(self.held.clone()).await {
+            if !hangs() && self.take(self.held.clone()).await {
                 continue;
             }
-            // The write failed. Either the answer to an earlier write was lost, or another agent
-            // has written the object.
+            // The answer to an earlier write may have been lost, or another agent may have written
+            // the object.
             let Some(found) = self.look().await else { continue };
             match holder(found.as_ref()) {
                 Some(other) if other != self.identity => return other.to_owned(),

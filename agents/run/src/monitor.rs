@@ -31,9 +31,17 @@ pub struct AgentStatus {
     pub changes: u64,
     /// Failed actions since the agent's start.
     pub failures: u64,
+    /// Reports since the agent's start that were refused, or could not be sent.
+    pub failed_reports: u64,
 }
 
 impl Monitor {
+    /// Returns true if the work in the cluster is blocked, so that the agent does not renew its lease.
+    #[must_use]
+    pub fn hangs(&self) -> bool {
+        self.shared.hangs()
+    }
+
     #[must_use]
     pub fn status(&self) -> AgentStatus {
         let now = self.shared.clock.tick();
@@ -58,6 +66,7 @@ impl Monitor {
             copies,
             changes: counts.changes.get(),
             failures: counts.failures.get(),
+            failed_reports: counts.failed_reports.get(),
         }
     }
 }

@@ -369,7 +369,12 @@ impl<D: Driver> Reconciler<D> {
         let is_ready =
             |one: &Action| matches!(one.act, Act::Report { phase: CopyPhase::Ready, .. });
         let has_data = copy.database.is_some() || copy.data.is_some();
-        let is_settled = !has_data && observed.claims.is_some() && actions.iter().all(is_ready);
+        // The status of a Deployment follows that of its pods, and is not watched.
+        let has_ready_pods = observed.pods.iter().all(|pod| pod.ready || pod.ended);
+        let is_settled = !has_data
+            && has_ready_pods
+            && observed.claims.is_some()
+            && actions.iter().all(is_ready);
         if is_settled { Pace::Settled } else { Pace::Waiting }
     }
 

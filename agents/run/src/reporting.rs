@@ -376,8 +376,10 @@ pub(crate) async fn report<U: Uplink>(
                         "the federation rejected a report of this agent; reporting again after the next look at the \
                          cluster");
                     outbox.refused(report);
+                    shared.counts.failed_reports.add_one();
                 }
                 Err(error) => {
+                    shared.counts.failed_reports.add_one();
                     if let Some(unlogged) =
                         repeats.due(&error.to_string(), std::time::Instant::now())
                     {

@@ -46,6 +46,7 @@ pub(crate) struct Counts {
     pub(crate) looked: Count,
     pub(crate) changes: Count,
     pub(crate) failures: Count,
+    pub(crate) failed_reports: Count,
 }
 
 /// A number that tasks write and metrics read. No decision depends on it.

@@ -85,7 +85,7 @@ async fn standby_takes_over_when_the_holder_is_gone() {
     let server = Server::default();
     let (mut one, mut two) = (server.election("one"), server.election("two"));
     assert_eq!(wait(&mut one).await, Duration::ZERO);
-    let works = tokio::spawn(async move { one.lost().await });
+    let works = tokio::spawn(async move { one.lost(|| false).await });
     assert!(
         timeout(Duration::from_secs(60), two.won()).await.is_err(),
         "the second agent was elected while the first one works"
@@ -114,7 +114,7 @@ async fn replaced_holder_learns_who_replaced_it() {
     one.won().await;
     // The first agent pauses for longer than the lease lasts.
     two.won().await;
-    assert_eq!(one.lost().await, "two");
+    assert_eq!(one.lost(|| false).await, "two");
 }
 
 #[tokio::test(start_paused = true)]
@@ -147,7 +147,7 @@ async fn api_server_outage_does_not_change_the_holder() {
     let server = Server::default();
     let (mut one, mut two) = (server.election("one"), server.election("two"));
     one.won().await;
-    let works = tokio::spawn(async move { one.lost().await });
+    let works = tokio::spawn(async move { one.lost(|| false).await });
     let stands_by = tokio::spawn(async move { two.won().await });
     for _ in 0..10 {
         tokio::time::sleep(Duration::from_millis(3_300)).await;
@@ -157,4 +157,15 @@ async fn api_server_outage_does_not_change_the_holder() {
     }
     tokio::time::sleep(Duration::from_secs(10)).await;
     assert!(!works.is_finished() && !stands_by.is_finished());
+}
+
+#[tokio::test(start_paused = true)]
+async fn standby_takes_over_from_a_holder_that_hangs() {
+    let server = Server::default();
+    let (mut one, mut two) = (server.election("one"), server.election("two"));
+    one.won().await;
+
+    let hangs = tokio::spawn(async move { one.lost(|| true).await });
+    timeout(LEASE_DURATION + RENEW_INTERVAL, two.won()).await.unwrap();
+    assert_eq!(hangs.await.unwrap(), "two");
 }

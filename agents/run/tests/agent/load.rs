@@ -76,10 +76,14 @@ async fn agent_gets_its_lease_without_the_api_server() {
 #[tokio::test(start_paused = true)]
 async fn old_copies_are_released_in_batches_beside_new_ones() {
     let fixture = Fixture::new();
+    let _agent = fixture.start();
+    // A new agent signs no receipt while its predecessor could hold a lease.
+    sleep(30 * SECOND).await;
+
     fixture.state.lock().unwrap().latency = SECOND;
     let new = copy("new", AGENT, DesiredRole::Active, 1, &[deployment("")]);
     fixture.want(copies(300, DesiredRole::Stopping).chain([new]));
-    let (_agent, began) = (fixture.start(), Instant::now());
+    let began = Instant::now();
 
     fixture.until(|f| f.ready() == 1).await;
     assert!(fixture.receipts().len() < 300, "the phase has waited for all receipts");

@@ -52,7 +52,7 @@ async fn request(fixture: &Fixture, cpu_millis: u64) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn quiet_cluster_writes_five_kilobytes_a_day() {
+async fn quiet_cluster_writes_less_than_five_kilobytes_a_day() {
     let fixture = started(true).await;
     let start = bytes(&fixture);
     assert!(start > 14_000, "the observation must have a real size, not {start} bytes");
@@ -81,6 +81,7 @@ async fn agent_without_a_lease_reports_every_five_minutes() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system: make test-system"]
 async fn changing_pods_write_little_and_never_hide_a_lack_of_room() {
     let fixture = started(true).await;
     let (start, mut random) = (bytes(&fixture), 1_u64);
@@ -143,4 +144,18 @@ async fn lost_kinds_and_a_failed_api_server_are_reported_at_once() {
     sleep(STEP).await;
     let last = fixture.commands().pop().unwrap();
     assert!(matches!(last, Command::UpdateObservation { ready: false, .. }), "{last:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn failed_reports_are_counted() {
+    let fixture = Fixture::new();
+    let agent = fixture.agent_with(|_| {});
+    let monitor = agent.monitor();
+    tokio::spawn(agent.run());
+    request(&fixture, 1_000).await;
+    assert_eq!(monitor.status().failed_reports, 0);
+
+    fixture.cut_submissions(true);
+    request(&fixture, 2_000).await;
+    assert!(monitor.status().failed_reports > 0 && monitor.status().lease.is_some());
 }

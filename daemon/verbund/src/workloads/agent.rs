@@ -312,9 +312,10 @@ async fn run_agent<D: Driver>(
     tracing::info!(%cluster, "agent active");
     stage.send_replace(Stage::Works(agent.monitor()));
     verbund_serve::ready();
+    let monitor = agent.monitor();
     let replaced = async {
         match &mut election {
-            Some(election) => election.lost().await,
+            Some(election) => election.lost(|| monitor.hangs()).await,
             None => std::future::pending().await,
         }
     };

@@ -57,6 +57,9 @@ type Sources = State<(ClusterName, watch::Receiver<Stage>)>;
 
 async fn healthz(State((_, stage)): Sources) -> (StatusCode, String) {
     match &*stage.borrow() {
+        Stage::Works(monitor) if monitor.hangs() => {
+            (StatusCode::SERVICE_UNAVAILABLE, "the work in the cluster hangs\n".to_owned())
+        }
         Stage::Works(monitor) if monitor.status().looked > STUCK => {
             let seconds = monitor.status().looked.as_secs();
             (StatusCode::SERVICE_UNAVAILABLE, format!("no workload checked for {seconds} s\n"))
@@ -138,6 +141,12 @@ fn render(cluster: &ClusterName, stage: &Stage) -> String {
         "Changes that the cluster rejected. If it grows for more than a few minutes, a missing right, a quota or a \
          webhook blocks them: verbund describe workload NAME shows the cluster's message.",
         status.failures,
+    );
+    page.counter(
+        "verbund_agent_failed_reports",
+        "Reports that the federation refused, or that could not be sent. If it keeps growing, the federation has an \
+         outdated view of this cluster: the agent's log shows why. Check its clock and its data directory.",
+        status.failed_reports,
     );
 
     page.text()
