@@ -20,7 +20,7 @@ use verbund_model::NodeId;
 use verbund_tls::{Alpn, Dialer, LiveIdentity, Pinned};
 
 /// Every RPC of `raft/node/proto/peer.proto`. A test compares them.
-const PEERS: [&str; 16] = [
+const PEERS: [&str; 17] = [
     "Raft/Vote",
     "Raft/PreVote",
     "Raft/Append",
@@ -37,6 +37,7 @@ const PEERS: [&str; 16] = [
     "Lease/Expiries",
     "Inquiry/Ask",
     "Directives/Exchange",
+    "Rosters/Next",
 ];
 /// Every RPC of `agents/link/proto/agent.proto` that needs an agent's certificate.
 const AGENTS: [&str; 5] = ["Watch", "Renew", "Submit", "Session", "Ask"];
