@@ -137,6 +137,7 @@ async fn pages(federation: &Federation, operator: &Operator, link: &Delayed) -> 
     ensure!(count < LIMIT, "the page needs {count} bytes");
 
     for (path, shown) in [
+        ("/search?q=a-0", "leaves out older closed entries"),
         ("/changes/a-0", "ticket-a-0"),
         ("/resources/incidents/a-0", "ticket-a-0"),
         ("/resources/changes?all=yes&q=ticket-large-9", "large-9 large"),

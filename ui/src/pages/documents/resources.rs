@@ -52,7 +52,7 @@ pub async fn list(ui: &WebUi, kind: &str, input: &Input) -> Result<Option<Page>,
     let Ok(kind) = kind.parse::<Kind>() else { return Ok(None) };
     let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));
     let to = path("/resources", kind.plural());
-    let to_all = format!("{to}?all=yes&q={}", escape(&wanted));
+    let to_all = whole_list(kind, &wanted);
 
     let asks_site = input.has("all");
     let (mut shown, count, further) = if asks_site {
@@ -104,6 +104,11 @@ pub async fn list(ui: &WebUi, kind: &str, input: &Input) -> Result<Option<Page>,
         sections: vec![section("list", t!("page-count", count = count), blocks)],
         ..Page::default()
     }))
+}
+
+/// Returns the address of a search that includes the parts which the watch leaves out.
+pub fn whole_list(kind: Kind, wanted: &str) -> String {
+    format!("/resources/{}?all=yes&q={}", kind.plural(), escape(wanted))
 }
 
 /// Reads whole resources from the position `token` on, until enough of them contain a text. Returns

@@ -80,7 +80,14 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
         from,
         found.len(),
     ));
-    let sections = vec![section("list", caption, blocks.collect())];
+
+    let with_closed = [Kind::Change, Kind::Incident].map(|kind| {
+        let text = format!("{}: {}", t!("page-read-all"), resources::name(kind));
+        Cell::link(text, resources::whole_list(kind, &wanted))
+    });
+    let omitted = [Block::Text(t!("page-without-closed")), Block::Links(with_closed.into())];
+
+    let sections = vec![section("list", caption, blocks.chain(omitted).collect())];
     Page { title: t!("page-search-all"), lead, sections, ..Page::default() }
 }
 
