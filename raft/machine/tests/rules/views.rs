@@ -265,6 +265,7 @@ fn spec_contains_the_submitted_fields() {
 #[test]
 fn indexes_list_exactly_the_matching_resources() {
     let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
     let ada = scenario.ada();
     for workload in ["v", "w"] {
         let wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);

@@ -39,6 +39,7 @@ fn required(command: &Command) -> String {
         "move" if argument.get_id() == "to" => true,
         "exception" if argument.get_id() == "workload" => true,
         "recover" if argument.get_id() == "reason" => true,
+        "change" if argument.get_id() == "name" => true,
         _ => argument.is_required_set(),
     };
     let typed = |argument: &Arg| match argument.get_long() {
