@@ -83,7 +83,7 @@ pub struct Report {
     pub is_short: bool,
     /// The [`members_hash`] at the end. Only an export from the genesis proves it.
     pub members: Hash,
-    /// The keys that signed the whole content: the manifest, or the state of a short backup.
+    /// The keys of active nodes that signed the manifest, or the state of a short backup.
     pub content_keys: BTreeSet<KeyId>,
 }
 
@@ -468,7 +468,7 @@ impl<'a> Replay<'a> {
             return Err(bad(t!("why-other-content")));
         }
 
-        self.content_keys.insert(key_id(key));
+        self.content_keys.extend(self.state.active_node(&manifest.node).map(|_| key_id(key)));
         self.manifest = Some(manifest);
         Ok(())
     }

@@ -97,6 +97,7 @@ impl<P: Port> Controller<P> {
                     self.round().await;
                 } else {
                     self.later.clear();
+                    self.overdue_since = None;
                     self.search = Search::default();
                     self.departures = Departures::default();
                     self.port.until_leading().await;

@@ -22,6 +22,7 @@ use verbund_model::{Hash, NodeId};
 use verbund_node::NodeHandle;
 
 use crate::peer_query::{PeerQuery, reachable};
+use crate::retention::{drop_expired_gaps, limit};
 use crate::start::waiting;
 pub use chain::Chain;
 use chain::{Hashes, follow};
@@ -33,12 +34,19 @@ const PART_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 const SMALL_PART: u64 = 256;
 
 /// Fills gaps in the archive until the daemon stops.
-pub async fn run(node: NodeHandle, chain: Arc<Chain>, mut stop: watch::Receiver<bool>) {
+pub async fn run(
+    node: NodeHandle,
+    chain: Arc<Chain>,
+    keep_days: Option<u64>,
+    mut stop: watch::Receiver<bool>,
+) {
     let work = async {
         let mut guesses = BTreeMap::new();
         loop {
             if chain.start.gaps().is_empty() {
                 guesses.clear();
+            } else if node.is_disk_low() && keep_days.is_some_and(|days| give_up(&node, days)) {
+                begin_here(&node, "the disk is too small for the expired records").await;
             } else {
                 fill(&node, &chain, &mut guesses).await;
             }
@@ -73,16 +81,24 @@ async fn fill(node: &NodeHandle, chain: &Chain, guesses: &mut BTreeMap<NodeId, H
     }
 
     if lacking > 0 && lacking == node.status().peers.len() {
-        begin_here(node).await;
+        begin_here(node, "no node has them any longer").await;
     } else if failure.is_some() || lacking > 0 {
         let why = failure.as_deref().unwrap_or("no reachable node has them");
         tracing::warn!(why, "cannot fetch missing audit records from other nodes; retrying");
     }
 }
 
-/// Starts the archive at the current state, because no other node has the missing records any
-/// longer.
-async fn begin_here(node: &NodeHandle) {
+/// Returns true if only expired records are missing. Those that were copied are then removed.
+fn give_up(node: &NodeHandle, days: u64) -> bool {
+    let dropped =
+        waiting(|| drop_expired_gaps(&node.archive(), node.archive_start(), limit(node, days)));
+    dropped
+        .inspect_err(|error| tracing::warn!(%error, "cannot remove old audit records; retrying"))
+        .unwrap_or(false)
+}
+
+/// Starts the archive at the current state, without the missing records.
+async fn begin_here(node: &NodeHandle, why: &str) {
     let beginning = node.clone();
     match tokio::task::spawn_blocking(move || {
         beginning.archive_start().set(&beginning.read_stale().0)
@@ -91,8 +107,8 @@ async fn begin_here(node: &NodeHandle) {
     {
         Ok(Ok(())) => {
             tracing::warn!(
-                "no node has the missing audit records any longer; this node's audit archive begins with the current \
-                 state"
+                why,
+                "cannot get the missing audit records; this node's audit archive begins with the current state"
             );
         }
         Ok(Err(error)) => {
@@ -108,7 +124,7 @@ trait Link {
     /// Returns `None` if the peer lacks some of the records, and only the first ones if all are too
     /// large for one answer.
     async fn records(&self, range: Range<u64>) -> io::Result<Option<Vec<Vec<u8>>>>;
-    /// Returns `None` if the peer's release does not know the question.
+    /// Returns `None` if the peer does not know the hash, or its release the question.
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>>;
 }
 
@@ -123,7 +139,7 @@ impl Link for Peer<'_> {
     }
 
     async fn records(&self, range: Range<u64>) -> io::Result<Option<Vec<Vec<u8>>>> {
-        if self.node.is_disk_low() {
+        if self.node.is_disk_low() && range.end - range.start > 1 {
             return Err(io::Error::other("the rest of this node's disk is kept for the log"));
         }
         let fetch = self.node.fetch_records(self.peer, range.start, range.end - 1);
@@ -133,7 +149,7 @@ impl Link for Peer<'_> {
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>> {
         let answer = PeerQuery::ChainBefore { index }.ask(self.node, self.peer).await;
         match answer {
-            Ok(hash) => Ok(Some(hash)),
+            Ok(hash) => Ok(hash),
             Err(error) if error.is_unreadable => Ok(None),
             Err(error) => Err(io::Error::other(error.reason)),
         }
@@ -173,7 +189,7 @@ async fn fill_from(link: &impl Link, chain: &Chain, guesses: &mut Hashes) -> io:
     Ok(true)
 }
 
-/// Computes the chain's hash after `range` from the records of a peer whose release cannot name it.
+/// Computes the chain's hash after `range` from the records of a peer that cannot name it.
 /// `guesses` keeps the hashes on the way, so that this reads the history only once.
 async fn guess(
     link: &impl Link,

@@ -282,7 +282,7 @@ fn spawn_services(
     ));
     let clocks = started.clocks.clone();
     tasks.spawn(clocks::run(started.node.clone(), start::dialer(config)?, clocks, stop.clone()));
-    tasks.spawn(backfill::run(started.node.clone(), chain, stop.clone()));
+    tasks.spawn(backfill::run(started.node.clone(), chain, config.archive_days, stop.clone()));
     if let Some(days) = config.archive_days {
         tasks.spawn(retention::run(
             started.node.clone(),

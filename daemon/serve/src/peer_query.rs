@@ -84,7 +84,7 @@ impl Inquiries for Answers {
         let Self { chain, signer, lists, .. } = self.clone();
         Box::pin(async move {
             match query {
-                PeerQuery::ChainBefore { index } => json(&chain.before(index).await),
+                PeerQuery::ChainBefore { index } => json(&chain.for_peer(index).await),
                 PeerQuery::HoldState {} => json(&Ok::<_, String>(signer.hold(from))),
                 PeerQuery::SignState { index } => json(&signer.sign(from, index).await),
                 PeerQuery::ListsDigest {} => json(&Ok::<_, String>(lists.digest())),

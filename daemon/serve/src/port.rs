@@ -42,7 +42,7 @@ pub struct Port {
     /// Index at which the node was admitted. Earlier states contain neither the node nor its users.
     admitted: u64,
     /// Held while other nodes sign a short backup.
-    short_backup: tokio::sync::Mutex<()>,
+    short_backup: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl Port {
@@ -52,7 +52,7 @@ impl Port {
             inquirer,
             node: started.node.clone(),
             admitted: started.enrolment.index,
-            short_backup: tokio::sync::Mutex::default(),
+            short_backup: Arc::default(),
             keys: started.keys.clone(),
             about: status::About {
                 site: started.enrolment.site.clone(),
@@ -142,8 +142,14 @@ impl Federation for Port {
         });
         match maker {
             Some(maker) if wanted.short => {
-                let _alone = self.short_backup.lock().await;
-                crate::short_backup::export(&self.node, maker).await
+                // A task keeps the lock, because the work continues if the client leaves.
+                let (alone, node) =
+                    (self.short_backup.clone().lock_owned().await, self.node.clone());
+                let export = tokio::spawn(async move {
+                    let _alone = alone;
+                    crate::short_backup::export(&node, maker).await
+                });
+                export.await.map_err(|error| AuditError::Failed { reason: error.to_string() })?
             }
             maker => records::export(&self.node, wanted, maker).await,
         }

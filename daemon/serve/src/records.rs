@@ -91,7 +91,7 @@ pub struct Maker {
 
 impl Maker {
     /// Stores the time of a complete backup.
-    pub fn note(&self) {
+    fn note(&self) {
         if let Err(error) = std::fs::write(self.data_dir.join(BACKED_UP), b"") {
             tracing::warn!(%error, "cannot note the time of this backup; metrics show the previous one");
         }
@@ -157,8 +157,8 @@ pub async fn export(
     let first = begin.first();
     let newest = archive.next().unwrap_or(0).saturating_sub(1);
     let most = to.unwrap_or(newest).min(newest);
-    // A reader who already has the newest record still gets its heads.
-    let least = after.map_or(first, |(index, _)| index);
+    // An export may end where it begins, with only the heads for that index.
+    let least = first.saturating_sub(1);
     if oldest > first || most < least || from.is_some_and(|from| from != first) {
         return Err(AuditError::NotHeld { oldest: oldest.max(first), newest });
     }

@@ -29,7 +29,7 @@ pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch:
     loop {
         let (archive, start, genesis) =
             (node.archive(), node.archive_start().clone(), genesis.clone());
-        let before = node.time().saturating_sub(days * DAY);
+        let before = limit(&node, days);
         match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await
         {
             Ok(Ok(None)) => {}
@@ -50,6 +50,24 @@ pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch:
     }
 }
 
+/// Returns the time before which records have expired.
+pub fn limit(node: &NodeHandle, days: u64) -> Millis {
+    node.time().saturating_sub(days * DAY)
+}
+
+/// Deletes the segments from before a time without replaying them, if all gaps are among them.
+/// Returns true if it did. The archive then needs a new start.
+pub fn drop_expired_gaps(
+    archive: &Archive,
+    start: &ArchiveStart,
+    before: Millis,
+) -> io::Result<bool> {
+    let covers_gaps = |last: &u64| start.gaps().last().is_some_and(|gap| gap.end <= *last);
+    let Some(last) = last_before(archive, before)?.filter(covers_gaps) else { return Ok(false) };
+    archive.retain_from(last + 1).map_err(io::Error::other)?;
+    Ok(true)
+}
+
 /// Deletes the records from before a time, in whole segments and up to a checkpoint. Returns the
 /// checkpoint's index, or `None` if there was nothing to do. Fails, without deleting anything, if
 /// the records do not result in the signed heads.
@@ -59,11 +77,13 @@ fn forget(
     genesis: &[u8],
     before: Millis,
 ) -> io::Result<Option<u64>> {
-    let Some(last) = last_before(archive, before)?.filter(|_| start.gaps().is_empty()) else {
+    let Some(last) = last_before(archive, before)? else {
         return Ok(None);
     };
+    // Only the records before the first gap can be replayed.
+    let end = start.gaps().first().map_or(u64::MAX, |gap| gap.start).min(last + 1);
     let checkpoints = archive.checkpoints().map_err(io::Error::other)?;
-    let Some(at) = checkpoints.into_iter().filter(|index| *index <= last).max() else {
+    let Some(at) = checkpoints.into_iter().filter(|index| *index < end).max() else {
         return Ok(None);
     };
     let is_new = start.index().is_none_or(|begins| begins < at);
@@ -150,20 +170,46 @@ mod tests {
     /// Creates a store with the records of a real federation, in segments of eight and with a
     /// checkpoint at every fourth.
     fn filled(world: &World) -> (tempfile::TempDir, Store) {
+        with_gap(world, 0..0)
+    }
+
+    fn with_gap(world: &World, gap: std::ops::Range<u64>) -> (tempfile::TempDir, Store) {
         let (dir, header) = (tempfile::tempdir().unwrap(), Header { node: 1, federation: [0; 32] });
         let options = StoreOptions {
             archive: ArchiveOptions { segment_records: 8 },
             ..StoreOptions::default()
         };
         let store = Store::create(dir.path(), header, options).unwrap();
-        store.archive().start_at(1).unwrap();
-        for (index, record) in (1..).zip(&world.history.records) {
+        for (index, record) in (1..).zip(&world.history.records).filter(|(at, _)| !gap.contains(at))
+        {
+            store.archive().start_at(index).unwrap();
             store.archive().append(index, record).unwrap();
         }
         for (index, heads) in &world.heads {
             store.archive().put_checkpoint(*index, &serde_json::to_vec(heads).unwrap()).unwrap();
         }
         (dir, store)
+    }
+
+    #[test]
+    fn old_records_before_a_gap_are_deleted() {
+        let world = World::shared();
+        let (_dir, store) = with_gap(world, 10..12);
+        let (archive, start) = (store.archive(), ArchiveStart::of(&store, world.federation));
+        assert_eq!(forget(archive, &start, &world.genesis, Millis::MAX).unwrap(), Some(8));
+        assert_eq!((archive.segments()[0].first, start.gaps().pop()), (9, Some(10..12)));
+    }
+
+    #[test]
+    fn only_an_expired_gap_is_given_up() {
+        let world = World::shared();
+        let (_dir, store) = with_gap(world, 10..12);
+        let (archive, start) = (store.archive(), ArchiveStart::of(&store, world.federation));
+        for (expired, first) in [(8, 1), (16, 17)] {
+            let before = world.history.at(expired).unwrap().time() + 1;
+            assert_eq!(drop_expired_gaps(archive, &start, before).unwrap(), first > 1);
+            assert_eq!(archive.segments()[0].first, first);
+        }
     }
 
     #[test]

@@ -31,6 +31,10 @@ use crate::retention::replay;
 const GRACE: Duration = Duration::from_secs(2);
 /// How long a state is held if its signature is never requested.
 const HOLD: Duration = Duration::from_secs(20);
+/// A node that is more entries ahead is not waited for.
+const MAX_AHEAD: u64 = 10_000;
+/// After a signature, the same node waits this many times as long for its next one.
+const REST: u32 = 4;
 
 /// Streams a short backup. Fails if no majority of sites signs. A node must not make two at the same
 /// time, because its peers hold only one state for it.
@@ -46,7 +50,9 @@ pub async fn export(
     let held: BTreeMap<NodeId, u64> = held.into_iter().flatten().collect();
 
     // A peer that names an index which never arrives only loses its own signature.
-    node.wait_applied(held.values().max().copied().unwrap_or(0), GRACE).await;
+    let limit = node.read_stale().0.applied().index + MAX_AHEAD;
+    let newest = held.values().copied().filter(|index| *index <= limit).max();
+    node.wait_applied(newest.unwrap_or(0), GRACE).await;
     let (state, _) = node.read_stale();
     let peers: Vec<NodeId> = held.into_keys().collect();
     check_majority(&state, peers.iter().copied().chain([maker.node]))?;
@@ -61,7 +67,6 @@ pub async fn export(
         let end = (federation.id, federation.generation, state.head());
         export.manifest(|bytes, sha256| maker.sign(end, state.time(), bytes, sha256))?;
         export.finish()?;
-        maker.note();
         Ok(())
     }))
 }
@@ -135,9 +140,16 @@ pub struct StateSigner {
     node: NodeHandle,
     key: Arc<dyn Signer>,
     held: Mutex<Held>,
-    /// The last index that was signed, with its signature. Sites often back up at the same time.
     /// The lock is held while signing, so that peers cannot occupy more than one core.
-    last: Arc<tokio::sync::Mutex<Option<(u64, Der)>>>,
+    last: Arc<tokio::sync::Mutex<Last>>,
+}
+
+#[derive(Default)]
+struct Last {
+    /// The last index that was signed, with its signature. Sites often back up at the same time.
+    signed: Option<(u64, Der)>,
+    /// When each node gets its next signature at the earliest.
+    rests: BTreeMap<NodeId, Instant>,
 }
 
 impl StateSigner {
@@ -168,21 +180,30 @@ impl StateSigner {
     pub async fn sign(&self, asker: NodeId, index: u64) -> Result<Der, String> {
         let (state, expiry) = self.held().remove(&asker).ok_or("no state is held")?;
         expiry.abort();
-        if state.applied().index > index || !self.node.wait_applied(index, GRACE).await {
+        let possible = state.applied().index..=self.node.read_stale().0.applied().index + MAX_AHEAD;
+        if !possible.contains(&index) || !self.node.wait_applied(index, GRACE).await {
             return Err(format!("the state at index {index} is not available"));
         }
 
-        let mut last = self.last.clone().lock_owned().await;
-        if let Some((_, signature)) = last.as_ref().filter(|(signed, _)| *signed == index) {
-            return Ok(signature.clone());
-        }
+        let mut last = loop {
+            let last = self.last.clone().lock_owned().await;
+            if let Some((_, signature)) = last.signed.as_ref().filter(|(at, _)| *at == index) {
+                return Ok(signature.clone());
+            }
+            let rest = last.rests.get(&asker).copied().filter(|until| *until > Instant::now());
+            let Some(until) = rest else { break last };
+            drop(last);
+            tokio::time::sleep_until(until).await;
+        };
 
         let (node, key) = (self.node.clone(), self.key.clone());
         let signed = spawn_blocking(move || -> io::Result<Der> {
+            let began = Instant::now();
             let (next, mut state) = (state.applied().index + 1, Arc::unwrap_or_clone(state));
             replay(&node.archive(), &mut state, next, index)?;
             let signature = Der(sign(&state, node.id(), &*key)?.1);
-            *last = Some((index, signature.clone()));
+            last.signed = Some((index, signature.clone()));
+            last.rests.insert(asker, Instant::now() + REST * began.elapsed());
             Ok(signature)
         });
         signed.await.unwrap_or_else(|panic| Err(panic.into())).map_err(|error| error.to_string())

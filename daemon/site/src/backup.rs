@@ -5,14 +5,14 @@
 //! alone. Each author's signature is checked, up to a head that a majority of sites signed, so the
 //! person who stores the backup need not be trusted. It contains no keys of a site.
 //!
-//! A backup that does not reach back to the genesis names its own signers. It is restored only if
-//! the site's own key has signed it, or the operator knows the hash of its members.
+//! A backup that does not reach back to the genesis names its own signers. They are proven if the
+//! site's own key has signed it, or the operator knows the hash of its members.
 
 use std::fs::File;
 use std::io::{BufReader, Seek as _};
 use std::path::Path;
 
-use verbund_audit::{Anchored, Content, Options, Report, each, verify_state};
+use verbund_audit::{Anchored, Bad, Content, Options, Report, each, verify_state};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_config::files;
@@ -50,9 +50,20 @@ pub fn check_manifest(report: &Report) -> Result<(), Failure> {
         .exit_with(Exit::CheckFailed))
 }
 
-/// Fails if an export ends with other members than the `wanted` ones.
+/// Fails if an export ends with other members than the `wanted` ones, or if none of them has signed
+/// the state with which a backup begins.
 pub fn check_members(report: &Report, wanted: Option<Hash>) -> Result<(), Failure> {
-    let Some(wanted) = wanted.filter(|wanted| *wanted != report.members) else { return Ok(()) };
+    let Some(wanted) = wanted else { return Ok(()) };
+    if report.anchored != Anchored::Genesis
+        && report.manifest.is_some()
+        && report.content_keys.is_empty()
+    {
+        return Err(failure(&Bad::Manifest { reason: t!("why-no-node") }));
+    }
+    if wanted == report.members {
+        return Ok(());
+    }
+
     let (found, wanted) = (report.members.to_string(), wanted.to_string());
     Err(Failure::new(t!("backup-other-members", found = found, wanted = wanted))
         .remedy(t!("backup-other-members-remedy"))
@@ -75,22 +86,23 @@ impl Backup {
         Ok(Self { file, report, start, state })
     }
 
-    /// Fails unless the genesis, the hash of the `members`, or the node's key in the directory
-    /// `from` proves that the backup's signers are the real ones.
-    pub fn check_origin(&self, from: &Path, members: Option<Hash>) -> Result<(), Failure> {
-        if members.is_some() || self.report.anchored == Anchored::Genesis {
-            return check_members(&self.report, members);
-        }
+    /// Returns true if the genesis, the hash of the `members`, or the node's key in the directory
+    /// `from` proves the backup's state. A short backup must be proven. Others need not, because
+    /// earlier releases have made them at sites that remove old records.
+    pub fn check_origin(&self, from: &Path, members: Option<Hash>) -> Result<bool, Failure> {
+        let (report, path) = (&self.report, keys_directory(from).join("node.key"));
+        check_members(report, members)?;
 
-        let path = keys_directory(from).join("node.key");
-        if path.exists()
-            && self.report.content_keys.contains(&key_id(StoredKey::read(&path)?.public_key()))
-        {
-            return Ok(());
+        let is_proven = report.anchored == Anchored::Genesis
+            || report.is_short && members.is_some()
+            || path.exists()
+                && report.content_keys.contains(&key_id(StoredKey::read(&path)?.public_key()));
+        if report.is_short && !is_proven {
+            return Err(Failure::new(t!("backup-unproven", path = path.display().to_string()))
+                .remedy(t!("backup-unproven-remedy"))
+                .exit_with(Exit::CheckFailed));
         }
-        Err(Failure::new(t!("backup-unproven", path = path.display().to_string()))
-            .remedy(t!("backup-unproven-remedy"))
-            .exit_with(Exit::CheckFailed))
+        Ok(is_proven)
     }
 
     /// Restores the node whose keys are in `from` to the directory `to` under its old id, when only

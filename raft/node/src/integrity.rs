@@ -197,8 +197,10 @@ impl HeadTracker {
             heard.is_none_or(|(at, _)| at.elapsed() > UNHEARD * self.settings.interval)
         };
         let unheard = others.iter().filter(|node| turn && **node != peer && is_unheard(node));
-        let wanted =
-            [&peer].into_iter().chain(unheard).map(|node| known_heads.want(*node)).collect();
+        let wanted = unheard
+            .map(|node| known_heads.want(*node))
+            .chain([known_heads.want_own(peer)])
+            .collect();
 
         let heads = known_heads.for_request(peer, turn);
         drop(known_heads);

@@ -220,7 +220,15 @@ async fn short_backup_founds_the_next_generation() {
 
     // Another site returns, and can back up although no node has the earlier history.
     federation.return_as_new(0, 1).await.unwrap();
-    backup(&federation, 0, "later", applied(&federation, 1)).await;
+    let (later, _) = backup(&federation, 0, "later", applied(&federation, 1)).await;
+
+    // Only its own node signs the state with which that backup begins, so other sites get a warning.
+    let id = federation.id.to_string();
+    for (site, code) in federation.sites.iter().zip([0, 4]) {
+        let (keys, to) = (site.data_dir().display().to_string(), cli.text(&format!("try-{code}")));
+        let restore = ["backup", "restore", &later, "--found", "--federation", &id];
+        cli.call(&[&restore[..], &["--ca-dir", &keys, "--data-dir", &to]].concat()).expect(code);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

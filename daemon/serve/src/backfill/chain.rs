@@ -94,9 +94,17 @@ impl Chain {
         waiting(|| self.archive.fill(part.start, records)).map_err(io::Error::other)
     }
 
-    /// Returns the hash before a record, for a peer. If the call is cancelled, the next one
-    /// continues its work.
-    pub async fn before(&self, index: u64) -> Result<Hash, String> {
+    /// Like [`Self::before`]. Returns `None` for a record that is left from before the start of
+    /// the archive.
+    pub async fn for_peer(&self, index: u64) -> Result<Option<Hash>, String> {
+        if self.start.index().is_some_and(|start| index <= start) {
+            return Ok(None);
+        }
+        self.before(index).await.map(Some)
+    }
+
+    /// Returns the hash before a record. If the call is cancelled, the next one continues its work.
+    pub(super) async fn before(&self, index: u64) -> Result<Hash, String> {
         let mut computed = self.computed.lock().await;
         let hash = async {
             let (from, hash) = self.nearest(index, &computed).await?;

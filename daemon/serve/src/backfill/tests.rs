@@ -110,8 +110,8 @@ impl Link for Source {
     }
 
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>> {
-        let hash = self.node.chain.before(index).await.map_err(io::Error::other)?;
-        Ok((!self.is_older_release).then_some(hash))
+        let hash = self.node.chain.for_peer(index).await.map_err(io::Error::other)?;
+        Ok(hash.filter(|_| !self.is_older_release))
     }
 }
 
@@ -191,4 +191,11 @@ async fn large_segment_is_copied_in_smaller_parts() {
         assert!(node.fill_from(&source).await.unwrap());
         assert!(node.read(0..1000) == source.node.read(0..1000));
     }
+}
+
+#[tokio::test]
+async fn peer_serves_records_from_before_the_start_of_its_archive() {
+    let (source, node) = (Source::whole(), Node::with(9..RECORDS));
+    source.node.chain.start.set(&verbund_audit::world::World::shared().later.1).unwrap();
+    assert!(node.fill_from(&source).await.unwrap() && node.is_whole());
 }

@@ -148,6 +148,7 @@ impl Exchange {
                 self.head_tracker.note_took(node, sent.elapsed());
                 let reply = reply.get_ref();
                 self.head_tracker.take(node, reply);
+                self.head_tracker.known_heads().note_answer(node);
                 // The peer could lie, so it only causes an alarm.
                 if let Some(twice) =
                     reply.twice.as_ref().and_then(|twice| Twice::read(self.local.id, twice))

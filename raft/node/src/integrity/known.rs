@@ -43,6 +43,8 @@ pub(super) struct KnownHeads {
     /// The bytes of known heads. Each of them arrives several times, and checking it again would be
     /// expensive.
     known: HashSet<Box<[u8]>>,
+    /// The index of each peer's newest head at its last answer.
+    answered: BTreeMap<NodeId, u64>,
     /// Whether each peer asks for the heads that it lacks.
     pub(super) asks: BTreeMap<NodeId, bool>,
     /// An operator has cleared the alarms about these nodes. Their heads are ignored up to these
@@ -92,6 +94,7 @@ impl KnownHeads {
             seen: PeerHeads::default(),
             findings: Findings::default(),
             known: HashSet::new(),
+            answered: BTreeMap::new(),
             asks: BTreeMap::new(),
             settled: BTreeMap::new(),
             relayed: NodeId(0),
@@ -113,6 +116,7 @@ impl KnownHeads {
         self.heard.retain(|node, _| !is_gone(node));
         self.called.retain(|node, _| !is_gone(node));
         self.low_disks.retain(|node, _| !is_gone(node));
+        self.answered.retain(|node, _| !is_gone(node));
         self.asks.retain(|node, _| !is_gone(node));
         self.took.retain(|node, _| !is_gone(node));
     }
@@ -165,6 +169,7 @@ impl KnownHeads {
     pub(super) fn forget(&mut self) {
         self.findings = Findings::default();
         self.seen = PeerHeads::default();
+        self.answered.clear();
         self.known.clear();
     }
 
@@ -182,6 +187,17 @@ impl KnownHeads {
     /// Returns the question for a node's heads that are not known here.
     pub(super) fn want(&self, node: NodeId) -> proto::WantedHeads {
         proto::WantedHeads { node: node.0, after: self.seen.newest(&node).unwrap_or(0) }
+    }
+
+    /// Returns the question for a peer's own heads. Those that came unasked do not count, because
+    /// the heads for a checkpoint before them may be missing.
+    pub(super) fn want_own(&self, peer: NodeId) -> proto::WantedHeads {
+        proto::WantedHeads { node: peer.0, after: self.answered.get(&peer).copied().unwrap_or(0) }
+    }
+
+    /// Notes that a peer has sent the wanted heads.
+    pub(super) fn note_answer(&mut self, peer: NodeId) {
+        self.answered.extend(self.seen.newest(&peer).map(|index| (peer, index)));
     }
 
     /// Selects the heads that a peer gets unasked.
@@ -392,13 +408,17 @@ mod tests {
     #[test]
     fn answer_contains_the_heads_that_the_peer_lacks() {
         let (known, mut peer) = (after_exchanges(NEWS + 1), KnownHeads::new());
-        let ask = |peer: &KnownHeads| known.for_answer(ME, &[peer.want(ME), peer.want(NodeId(3))]);
+        let ask =
+            |peer: &KnownHeads| known.for_answer(ME, &[peer.want_own(ME), peer.want(NodeId(3))]);
 
+        // The newest head came unasked, without those for checkpoints.
+        peer.seen.enter(&head(1, 40_000));
         let first = ask(&peer);
         assert_eq!(counts(&first), (9, 1));
         for bytes in first.own.iter().chain(&first.relayed) {
             peer.seen.enter(&serde_json::from_slice(bytes).unwrap());
         }
+        peer.note_answer(ME);
         assert_eq!(counts(&ask(&peer)), (0, 0));
     }
 

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use verbund_audit::{Anchored, Options};
+use verbund_audit::Options;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
@@ -55,23 +55,22 @@ pub async fn run(app: &App, mut args: BackupRestore) -> Result<Exit, Failure> {
     }
 }
 
-/// Reads the backup, and checks that it comes from the federation's real sites.
-fn read(args: &BackupRestore, federation: Option<FederationId>) -> Result<Backup, Failure> {
+/// Reads the backup. Warns if the state with which it begins is not proven.
+fn read(args: &BackupRestore, federation: Option<FederationId>) -> Result<(Backup, Exit), Failure> {
     let backup = Backup::read(&args.backup, &Options { federation, at_least: None })?;
-    backup.check_origin(&args.ca_dir, args.members)?;
-
-    if let Anchored::Head(head) = backup.report.anchored
-        && !backup.report.is_short
-    {
-        say(&format!("{}: {}", t!("warning-prefix"), t!("audit-anchor-head", index = head.index)));
+    if backup.check_origin(&args.ca_dir, args.members)? {
+        return Ok((backup, Exit::Ok));
     }
-    Ok(backup)
+
+    let path = keys_directory(&args.ca_dir).join("node.key").display().to_string();
+    say(&format!("{}: {}", t!("warning-prefix"), t!("backup-unproven", path = path)));
+    Ok((backup, Exit::Warnings))
 }
 
 /// Adds a node to a running federation. It starts with the data of the backup.
 async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let backup = read(&args, Some(client.context().federation))?;
+    let (backup, warned) = read(&args, Some(client.context().federation))?;
     let site = SiteKeys::trust_domain_of(&keys_directory(&args.ca_dir))?.site;
     let BackupRestore { data_dir, ca_dir, addresses, config, .. } = args;
     let config = config.file.as_deref();
@@ -81,18 +80,18 @@ async fn join(app: &App, args: BackupRestore) -> Result<Exit, Failure> {
         backup.fill(&data_dir, node, RestoreAs::NewNode)?;
         tell_next(&data_dir, config);
     }
-    Ok(exit)
+    Ok(if exit == Exit::Ok { warned } else { exit })
 }
 
 /// Restores the site's node under its old id, if only backups are left of the federation.
 fn found(app: &App, args: &BackupRestore) -> Result<Exit, Failure> {
-    let backup = read(args, args.federation)?;
+    let (backup, warned) = read(args, args.federation)?;
     let node = backup.survive(&args.ca_dir, &args.data_dir)?;
     show(app, &backup.report)?;
     tell_next(&args.data_dir, args.config.file.as_deref());
     say(&t!("backup-found-next", site = node.site.to_string()));
     if args.federation.is_some() {
-        return Ok(Exit::Ok);
+        return Ok(warned);
     }
     say(&format!("{}: {}", t!("warning-prefix"), t!("audit-no-federation")));
     Ok(Exit::Warnings)
