@@ -51,8 +51,9 @@ impl NodeAuthor {
     /// unknown.
     pub async fn submit(&self, command: Command) -> Result<Accepted, AuthorError> {
         match self.try_submit(command.clone()).await {
-            // The session has ended, or belonged to another process. Retry once in a new one.
-            Err(AuthorError::Refused(Refusal::NoSession { .. })) => {
+            // The session has ended, belonged to another process, or the log's time has jumped.
+            // Retry once in a new one.
+            Err(AuthorError::Refused(Refusal::NoSession { .. } | Refusal::Expired { .. })) => {
                 *self.session.lock().await = None;
                 self.try_submit(command).await
             }

@@ -16,16 +16,18 @@ const MAX_AHEAD: Millis = 60_000;
 /// How long a starting node needs to connect to the others, in milliseconds.
 const CONNECTING: Millis = 5_000;
 
-/// Reports that the clocks and the log have different times.
-pub fn of_time(node: &NodeHandle, state: &State, now: Millis) -> Option<Notice> {
+/// Reports that the clocks and the log have different times. `log-time-ahead` dates from the log's
+/// time, which the directive needs.
+pub async fn of_time(node: &NodeHandle, now: Millis) -> Option<Notice> {
     if let Some(jump) = node.clock_jump() {
         let say = || t!("alarm-clocks-jumped", ahead = age(jump));
         return Some(notice("clocks-jumped", now, None, say));
     }
 
-    let ahead = state.time().saturating_sub(node.time());
+    let log_time = node.log_time().await;
+    let ahead = log_time.saturating_sub(node.time());
     let say = || t!("alarm-log-time-ahead", ahead = age(ahead));
-    (ahead > MAX_AHEAD).then(|| notice("log-time-ahead", now, None, say))
+    (ahead > MAX_AHEAD).then(|| notice("log-time-ahead", log_time, None, say))
 }
 
 /// Reports that a voter waits for a majority of sites, although a majority of voters is connected.

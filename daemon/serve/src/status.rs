@@ -63,6 +63,7 @@ const FRESH: Duration = Duration::from_secs(5);
 
 pub async fn status(node: &NodeHandle, about: &About) -> Status {
     let now = SystemClock.now();
+    let of_time = stalls::of_time(node, now).await;
     let returning = node.returning().await;
     let seen = node.status();
     let (state, _) = node.read_stale();
@@ -155,7 +156,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(seen.alarms.iter().map(|raised| with_place(raised, &seen, about)))
             .chain(seen.peers.iter().filter_map(disk_of_another))
             .chain(leases::alarms(&state, &node.unheld_leases(), fresh, now))
-            .chain(stalls::of_time(node, &state, now))
+            .chain(of_time)
             .chain(stalls::of_wait(node, &state, &seen, &connected, now))
             .chain(of_coordinators.alarms)
             .collect(),

@@ -311,6 +311,10 @@ fn orders() -> Vec<DirectiveAction> {
             reason: "r".into(),
         },
         recovery(),
+        DirectiveAction::Repair {
+            repair: verbund_model::resource::Repair::SetTime { log_time: 1 },
+            reason: "r".into(),
+        },
     ]
 }
 

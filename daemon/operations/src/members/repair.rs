@@ -50,7 +50,11 @@ pub async fn set_time(client: &Client) -> Result<Repair, Failure> {
     }
 
     let others = client.other_statuses(&status.site).await;
-    let log_time = others.iter().map(|other| other.time).fold(status.time, Millis::max);
+    let all = others.iter().chain([&status]);
+    // The alarm also covers entries that are not applied.
+    let alarms = all.clone().flat_map(|one| &one.alarms).filter(|one| one.name == "log-time-ahead");
+    let times = all.map(|one| one.time).chain(alarms.map(|alarm| alarm.since));
+    let log_time = times.max().unwrap_or_default();
     Ok(Repair::SetTime { log_time })
 }
 

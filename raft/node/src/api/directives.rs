@@ -59,6 +59,16 @@ impl NodeHandle {
         self.0.local.federation_time()
     }
 
+    /// Returns the log's time. While a voter refuses stamps, that includes entries which are not
+    /// committed, because a bare majority cannot drop them.
+    pub async fn log_time(&self) -> Millis {
+        let applied = self.0.local.published.state().time();
+        if !self.0.local.peer_clocks.is_refused() {
+            return applied;
+        }
+        self.members_at_end().await.map_or(applied, |(end, _)| end.time().max(applied))
+    }
+
     /// Returns how far the clocks have jumped ahead of that time. A directive can confirm it.
     #[must_use]
     pub fn clock_jump(&self) -> Option<Millis> {

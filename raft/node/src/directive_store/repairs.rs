@@ -2,7 +2,6 @@
 
 use verbund_identity::{Directive, DirectiveError, SignatureVerifier, TrustDomain};
 use verbund_machine::State;
-use verbund_machine::format::REPAIRS;
 use verbund_model::phrase;
 use verbund_model::resource::{Millis, Repair};
 use verbund_tls::Bundle;
@@ -20,9 +19,8 @@ pub(crate) fn is_recent(directive: &Directive, now: Millis) -> bool {
 }
 
 impl DirectiveStore {
-    /// Fails for a repair that this node must not hold yet. Before its log format, some nodes
-    /// cannot read it. Without all its predecessors, this node may lack an exclusion, and later
-    /// ones would follow a directive that the log cannot record.
+    /// Fails for a repair without all its predecessors. This node may lack an exclusion then, and
+    /// later ones would follow a directive that the log cannot record.
     pub(crate) fn check_repair(
         &self,
         directive: &Directive,
@@ -30,10 +28,6 @@ impl DirectiveStore {
     ) -> Result<(), DirectiveError> {
         if directive.order.repair().is_none() {
             return Ok(());
-        }
-        if state.format() < REPAIRS {
-            let reason = phrase::not_enabled(phrase::commands_of_format(REPAIRS));
-            return Err(DirectiveError::Rule { field: "order", reason });
         }
 
         let (mut number, mut before) = (directive.number, directive.predecessor);

@@ -9,6 +9,7 @@ use futures::future::BoxFuture;
 use verbund_identity::directive::{self, Directive, DirectiveError};
 use verbund_identity::receipt::MAX_RECEIPT;
 use verbund_identity::{Receipt, SignatureVerifier as _, SignedReceipt};
+use verbund_machine::format::REPAIRS;
 use verbund_model::resource::{
     Federation, Millis, NodeStanding, RecordedDirective, Recovery, Repair, SignedDirective,
 };
@@ -87,7 +88,10 @@ impl DirectiveHandler {
         }
 
         let state = self.local.published.state();
-        let federation = state.federation().value.clone();
+        let is_repair = Directive::from_payload(&signed.payload.0)
+            .is_ok_and(|directive| directive.order.repair().is_some());
+        let (newest, format) = self.rules_for_repairs();
+        let federation = if is_repair { newest } else { state.federation().value.clone() };
         let directive = match Directive::verify(&signed, &federation, &*self.local.verifier) {
             Ok(directive) => directive,
             Err(DirectiveError::WrongSet { found, current }) if found > current => {
@@ -106,6 +110,14 @@ impl DirectiveHandler {
         if self.directive_store.is_full() {
             return Err(NotTaken::Full { most: MAX_DIRECTIVES });
         }
+        if is_repair && format < REPAIRS {
+            // Nodes of earlier releases could not read it. A peer may know of a later format.
+            if from.is_some() {
+                self.directive_store.put_aside(from, signed);
+            }
+            let reason = phrase::not_enabled(phrase::commands_of_format(REPAIRS));
+            return Err(NotTaken::Unfit(DirectiveError::Rule { field: "order", reason }));
+        }
         self.directive_store.check_repair(&directive, &state).map_err(NotTaken::Unfit)?;
         if from.is_none() && state.directive(&hash).is_none() {
             self.check_roots(&directive).map_err(NotTaken::Unfit)?;
@@ -117,6 +129,19 @@ impl DirectiveHandler {
         // Run it in a separate task, so that a cancelled caller does not interrupt it halfway.
         let work = tokio::spawn(self.clone().act(from, hash, directive, signed, federation));
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
+    }
+
+    /// Returns the federation and the log format against which repairs are checked. A node that
+    /// needs a repair cannot get newer ones from the log. Voters alone cannot name coordinators.
+    fn rules_for_repairs(&self) -> (Federation, u32) {
+        let state = self.local.published.state();
+        let mut federation = state.federation().value.clone();
+        let Some(proven) = self.transport.roster() else { return (federation, state.format()) };
+
+        if proven.sites_agree {
+            federation.coordinators.clone_from(&proven.roster.coordinators);
+        }
+        (federation, state.format().max(proven.roster.format))
     }
 
     /// Fails if a directive has new roots, and none of them counts.
@@ -550,11 +575,13 @@ impl DirectiveHandler {
     /// receipts to disk. Runs until it is cancelled.
     pub(crate) async fn keep_up(self: Arc<Self>) {
         let mut changed = self.directive_store.subscribe();
-        let mut version = 0;
+        let mut version = (0, 0, 0);
 
         loop {
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;
-            let current = self.local.published.state().federation().value.coordinators.version;
+            let own = self.local.published.state().federation().value.coordinators.version;
+            let (newest, format) = self.rules_for_repairs();
+            let current = (own, newest.coordinators.version, format);
             if current != version {
                 version = current;
                 for (from, signed) in self.directive_store.take_aside() {

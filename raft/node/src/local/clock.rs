@@ -59,6 +59,8 @@ struct Reports {
     /// When each node last refused an entry of this leader because of its timestamp.
     refusals: BTreeMap<NodeId, Tick>,
     accepted: Option<Accepted>,
+    /// The nodes that have reported a jump since then. A restart makes them forget it.
+    jumped: BTreeSet<NodeId>,
 }
 
 #[derive(Clone, Copy)]
@@ -118,7 +120,11 @@ impl Reports {
         let confirms =
             |other: &&Reading| agree(own, other.steady) || (has_lasted && agree(own, other.clock));
 
-        is_only_node || witnesses.iter().filter(confirms).count() * 2 > witnesses.len()
+        // After a common jump, the restart of the only voter that answers must not confirm it.
+        let is_common = !has_lasted && !self.jumped.is_disjoint(&self.voters);
+        let all = if is_common { self.voters.len() } else { witnesses.len() };
+
+        is_only_node || witnesses.iter().filter(confirms).count() * 2 > all
     }
 
     /// Returns `own`, unless it has jumped ahead without confirmation. Then the time continues from
@@ -135,6 +141,7 @@ impl Reports {
 
         let highest = if agree(own, highest) { own } else { highest.max(own) };
         self.accepted = Some(Accepted { clock: own, highest, at: now });
+        self.jumped.clear();
         own
     }
 
@@ -159,7 +166,9 @@ impl PeerClocks {
     /// Notes the current reading of another node's clock, which includes an unconfirmed `jump`.
     pub(crate) fn note(&self, node: NodeId, clock: Millis, jump: Millis) {
         let reading = Reading { clock, steady: clock.saturating_sub(jump) };
-        self.reports().clocks.insert(node, (reading, boottime()));
+        let mut reports = self.reports();
+        reports.clocks.insert(node, (reading, boottime()));
+        reports.jumped.extend((jump > 0).then_some(node));
     }
 
     /// Returns how far this node's clock has jumped ahead without confirmation.
@@ -172,7 +181,9 @@ impl PeerClocks {
     pub(crate) fn common_jump(&self, own: Millis) -> Option<Millis> {
         let (mut reports, now) = (self.reports(), boottime());
         let ahead = own.saturating_sub(reports.federation_time(own, now));
-        let has_jumped = |other: &Reading| agree(own, other.clock) && !agree(own, other.steady);
+        let has_jumped = |other: &Reading| {
+            agree(own, other.clock) && (!agree(own, other.steady) || !reports.jumped.is_empty())
+        };
         let is_alone = reports.readings(now).all(|(_, _, ago)| ago > FRESH);
 
         (ahead > TOLERANCE && (is_alone || reports.witnesses(now).iter().any(has_jumped)))
@@ -201,6 +212,11 @@ impl PeerClocks {
     /// Notes that a node refuses an entry of this leader because of its timestamp.
     pub(crate) fn note_refusal(&self, by: NodeId) {
         self.reports().refusals.insert(by, boottime());
+    }
+
+    /// Returns true if a node has recently refused a timestamp in this node's log.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.reports().refusals.values().any(|at| boottime().saturating_sub(*at) <= FRESH)
     }
 
     /// Returns true if so many voters refuse this leader's timestamps that they can elect another
@@ -351,6 +367,20 @@ mod tests {
     fn one_restarted_voter_does_not_confirm_a_jump() {
         assert_eq!(time_at(&mut voter(), 0, NOW + HOUR, [0, HOUR]), NOW);
         assert_eq!(time_at(&mut voter(), 0, NOW + HOUR, [0, 0]), NOW + HOUR);
+    }
+
+    #[test]
+    fn only_other_voter_confirms_unless_it_has_jumped_itself() {
+        for (jump, expected) in [(0, NOW + HOUR), (HOUR, NOW)] {
+            let clocks = PeerClocks::default();
+            clocks.follow(NodeId(1), [1, 2, 3].map(NodeId).into(), |_| false);
+            clocks.federation_time(NOW);
+
+            clocks.note(NodeId(2), NOW + HOUR, jump);
+            clocks.note(NodeId(2), NOW + HOUR, 0);
+            assert!(is_about(clocks.federation_time(NOW + HOUR), expected));
+            assert_eq!(clocks.common_jump(NOW + HOUR).is_some(), jump > 0);
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@
 //! It accepts a newer roster from any source if a majority of the voters that it knows has signed
 //! it. That roster names the voters who may sign the next one.
 //!
-//! A roster only serves connections and the wait for directives, and only until the state has caught
+//! A roster only serves connections, repairs and the wait for directives, until the state has caught
 //! up. It lifts no exclusion, and signatures of excluded nodes do not count.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use verbund_identity::envelope::pae;
 use verbund_identity::{SignatureVerifier, TrustDomain};
 use verbund_machine::State;
-use verbund_model::resource::{Address, CryptoProfile, Der};
+use verbund_model::resource::{Action, Address, CoordinatorSet, CryptoProfile, Der};
 use verbund_model::{FederationId, KeyId, NodeId, PublicKey, SiteName};
 use verbund_tls::{Bundle, Route};
 
@@ -38,6 +38,9 @@ pub(crate) struct Roster {
     nodes: BTreeMap<NodeId, ListedNode>,
     sites: BTreeMap<SiteName, ListedSite>,
     pub(super) profile: CryptoProfile,
+    /// With the log format, they let a node accept a repair.
+    pub(crate) coordinators: CoordinatorSet,
+    pub(crate) format: u32,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -88,7 +91,12 @@ impl SignedRoster {
 /// Returns the index of a state's roster.
 pub(crate) fn index_of(state: &State) -> u64 {
     let profile = state.crypto_profiles().next_back().map_or(0, |held| held.version);
-    last_change(state).max(state.last_change_of_voters()).max(profile)
+    let switches = state
+        .proposals()
+        .filter(|held| held.value.done && matches!(held.value.action, Action::SwitchOn { .. }));
+    let rules = switches.map(|held| held.version).fold(state.federation().version, u64::max);
+
+    last_change(state).max(state.last_change_of_voters()).max(profile).max(rules)
 }
 
 /// Returns the registered key of a node, also of a removed one.
@@ -122,6 +130,8 @@ impl Roster {
             nodes,
             sites,
             profile: state.crypto_profile(),
+            coordinators: federation.coordinators.clone(),
+            format: state.format(),
         }
     }
 

@@ -1,9 +1,13 @@
 //! Common jumps of the clocks, and the directives that end a stall.
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use verbund_identity::Directive;
 use verbund_identity::directive::to_file;
+use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::resource::{Action, Der, DirectiveAction, Repair, SignedDirective};
-use verbund_model::{Command, Hash, Outcome, Refusal};
+use verbund_model::{Algorithm, Command, Hash, Outcome, Refusal};
 use verbund_node::{Clock as _, NotTaken};
 
 use crate::directives::{exclusion, sign};
@@ -82,4 +86,55 @@ async fn repair_needs_its_format_and_its_predecessors() {
 
     take(to_file(&missed)).await.unwrap();
     take(second).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn voter_that_missed_format_and_coordinators_takes_the_waiver() {
+    let mut cluster = Cluster::of(3).await;
+    let fourth = cluster.admit().await;
+    cluster.until_equal().await;
+    cluster.node(2).shutdown().await.unwrap();
+    let stale = cluster.kill(2).await;
+
+    upgrade(&cluster).await;
+    let next = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
+    let action = Action::SetCoordinators { keys: vec![next.public_key().clone()], threshold: 1 };
+    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
+    cluster.coordinator.key = next;
+    let key = serde_json::to_string(cluster.coordinator.key.public_key()).unwrap();
+    until("three nodes have signed the new coordinators", || {
+        let rosters = cluster.node(0).rosters();
+        rosters.iter().any(|one| one.roster.contains(&key) && one.signatures.len() == 3)
+    })
+    .await;
+
+    cluster.kill(fourth).await;
+    cluster.kill(1).await;
+    cluster.revive(2, stale).await;
+    assert!(!cluster.node(2).heard_directives(Duration::from_secs(7)).await, "control");
+
+    cluster.node(0).take_directive(&file(&cluster, Repair::WaiveWait {}, None)).await.unwrap();
+    cluster.must(2, cluster.entry("waived")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn directive_lets_a_bare_majority_pass_an_uncommitted_entry() {
+    let mut cluster = Cluster::of(3).await;
+    upgrade(&cluster).await;
+    cluster.kill(2).await;
+    let leader = cluster.node(cluster.leader().await);
+
+    let stamp = leader.time() + MONTH.unsigned_abs();
+    leader.tamper().stamp_with(Some(stamp));
+    let _late =
+        tokio::time::timeout(Duration::from_secs(2), leader.submit(cluster.entry("a"))).await;
+    leader.tamper().stamp_with(None);
+    until("the entry is refused", || cluster.all().all(|one| one.has_alarm("clock-ahead"))).await;
+    assert!(leader.read_stale().0.time() < stamp, "control");
+
+    let repair = Repair::SetTime { log_time: leader.log_time().await };
+    leader.take_directive(&file(&cluster, repair, None)).await.unwrap();
+    until("the entry is committed", || leader.read_stale().0.time() == stamp).await;
 }
