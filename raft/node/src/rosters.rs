@@ -106,8 +106,7 @@ impl Rosters {
         let mut backoff = Backoff::new(LOOK, MAX_RETRY_DELAY);
 
         loop {
-            let mut fetched = self.fetch(peer, after).await;
-            fetched.retain(|(at, _)| *at <= index);
+            let fetched = self.fetch(peer, after, index).await;
             let is_done = fetched.last().is_some_and(|(at, _)| *at == index);
 
             let rosters = self.clone();
@@ -126,6 +125,10 @@ impl Rosters {
 
         let state = self.local.published.state();
         for (index, mut signed) in fetched {
+            if let Some(held) = self.chain().get(index) {
+                signed.signatures.retain(|node, _| !held.signatures.contains_key(node));
+            }
+
             let message = signed.message();
             signed.signatures.retain(|node, signature| {
                 key_of(&state, *node)
@@ -142,19 +145,21 @@ impl Rosters {
     pub(crate) async fn catch_up(&self) {
         let peers: BTreeSet<NodeId> = self.transport.connections.routes().keys().copied().collect();
         let ask = async |peer| {
-            for (_, signed) in self.fetch(peer, self.local.published.index()).await {
+            for (_, signed) in self.fetch(peer, self.local.published.index(), u64::MAX).await {
                 self.transport.take_roster(&signed);
             }
         };
         join_all(peers.into_iter().map(ask)).await;
     }
 
-    /// Returns a peer's rosters after an index, as far as it answers. Their signatures are not
-    /// checked.
-    async fn fetch(&self, peer: NodeId, mut after: u64) -> Vec<(u64, SignedRoster)> {
+    /// Returns a peer's rosters after one index and up to another, as far as it answers. Their
+    /// signatures are not checked.
+    async fn fetch(&self, peer: NodeId, mut after: u64, last: u64) -> Vec<(u64, SignedRoster)> {
         let mut fetched = Vec::new();
         while fetched.len() < MAX_ROSTERS
+            && after < last
             && let Some((index, signed)) = self.fetch_next(peer, after).await
+            && index <= last
         {
             after = index;
             fetched.push((index, signed));
