@@ -125,14 +125,14 @@ impl Rosters {
 
         let state = self.local.published.state();
         for (index, mut signed) in fetched {
-            if let Some(held) = self.chain().get(index) {
-                signed.signatures.retain(|node, _| !held.signatures.contains_key(node));
-            }
+            let held = self.chain().get(index).filter(|held| held.roster == signed.roster).cloned();
+            let checked = held.map(|held| held.signatures).unwrap_or_default();
 
             let message = signed.message();
             signed.signatures.retain(|node, signature| {
-                key_of(&state, *node)
-                    .is_some_and(|key| self.local.verifier.verify(key, &message, &signature.0))
+                let is_valid = |key| self.local.verifier.verify(key, &message, &signature.0);
+                checked.get(node) == Some(&*signature)
+                    || key_of(&state, *node).is_some_and(is_valid)
             });
             self.chain().add(index, signed);
         }
