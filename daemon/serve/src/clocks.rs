@@ -5,7 +5,7 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::sync::watch;
 use verbund_api::status::Notice;
@@ -18,7 +18,7 @@ use verbund_texts::t;
 use verbund_tls::Dialer;
 
 use super::notice::notice;
-use super::standing::members;
+use super::standing::{members, pause_between_questions};
 
 /// Interval between queries to nodes that are not connected. It is shorter than the time after
 /// which a node is reported as unresponsive.
@@ -102,7 +102,7 @@ pub async fn run(
     clocks: Clocks,
     mut stop: watch::Receiver<bool>,
 ) {
-    let mut pause = INITIAL_DELAY;
+    let (mut pause, mut next_question) = (INITIAL_DELAY, Instant::now());
     loop {
         tokio::select! {
             () = tokio::time::sleep(pause) => {}
@@ -121,8 +121,13 @@ pub async fn run(
 
         let (state, _) = node.read_stale();
         clocks.keep(|site| state.active_nodes().any(|(_, of)| of.value.name == *site));
+        if Instant::now() < next_question {
+            continue;
+        }
+
         for (site, addresses, pinned) in members(&state, seen.node) {
             if !heard.contains_key(&site) {
+                next_question = Instant::now() + pause_between_questions(&state);
                 let told = clock_of(&dialer, &addresses, &pinned).await.ok();
                 let now = SystemClock.now();
                 let ahead = |theirs: Millis| {

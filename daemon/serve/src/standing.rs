@@ -50,9 +50,10 @@ pub async fn run(
     given_up: GivenUp,
     mut stop: watch::Receiver<bool>,
 ) {
+    let mut pause = INTERVAL;
     while given_up.said_by().is_none() {
         tokio::select! {
-            () = tokio::time::sleep(INTERVAL) => {}
+            () = tokio::time::sleep(std::mem::replace(&mut pause, INTERVAL)) => {}
             _ = stop.wait_for(|stop| *stop) => return,
         }
 
@@ -62,6 +63,7 @@ pub async fn run(
         }
 
         let (state, _) = node.read_stale();
+        pause = pause_between_questions(&state);
         let question = Directive::question_of_excluded(&state.federation().value.id, seen.node);
         // If the key does not sign, the node can only learn whether it was removed.
         let signature = Der(signer.sign(&question).unwrap_or_default());
@@ -85,6 +87,13 @@ pub async fn run(
             }
         }
     }
+}
+
+/// Returns the pause after this node has asked others without its certificate. All nodes may ask
+/// the same one, and must leave room in its limit for joins, rosters and revocation lists.
+pub fn pause_between_questions(state: &State) -> Duration {
+    let pairs = u32::try_from(state.active_nodes().count() / 2).unwrap_or(u32::MAX);
+    INTERVAL * pairs.max(1)
 }
 
 /// Returns the other members that accept connections, once for each of their anchors.
