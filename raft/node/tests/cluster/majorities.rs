@@ -64,7 +64,7 @@ async fn voter_with_an_old_address_of_its_peer_writes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "system: make test-system"]
+#[ignore = "long: make e2e WHAT=long"]
 async fn voter_that_missed_a_departure_writes() {
     let mut cluster = Cluster::of(3).await;
     let fourth = cluster.admit().await;
@@ -100,7 +100,7 @@ async fn among_strangers() -> Cluster {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "system: make test-system"]
+#[ignore = "long: make e2e WHAT=long"]
 async fn voter_that_knows_no_running_peer_writes() {
     let mut cluster = among_strangers().await;
     restart(&mut cluster, 3).await;
@@ -224,7 +224,7 @@ async fn voters_alone_cannot_replace_the_anchor_of_a_known_site() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "system: make test-system"]
+#[ignore = "long: make e2e WHAT=long"]
 async fn voters_find_a_node_stalled_unless_the_leader_could_be_the_cause() {
     let mut cluster = Cluster::of(5).await;
     let leader = cluster.leader().await;
