@@ -8,7 +8,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole};
 use verbund_model::resource::{
-    CopyPhase, CopyReport, DataReport, DatabaseReport, Observation, StoredObject,
+    CopyPhase, CopyReport, DataReport, DatabaseReport, Observation, ObservationUpdate,
+    StoredObject, StoredReport,
 };
 use verbund_model::{Command, Outcome, WorkloadName};
 use verbund_tls::Repeats;
@@ -338,11 +339,17 @@ impl Report {
                 Command::ReportData { cluster, workload, report }
             }
             Self::Data(workload, AboutData::Stored(objects)) => {
-                Command::ReportStored { cluster, workload, objects }
+                Command::ReportStored(StoredReport { cluster, workload, objects })
             }
             Self::Observation { observation, is_update: true } => {
                 let Observation { allocatable, foreign, ready, impairment, .. } = observation;
-                Command::UpdateObservation { cluster, allocatable, foreign, ready, impairment }
+                Command::UpdateObservation(ObservationUpdate {
+                    cluster,
+                    allocatable,
+                    foreign,
+                    ready,
+                    impairment,
+                })
             }
             Self::Observation { observation, .. } => Command::Observe { cluster, observation },
         }

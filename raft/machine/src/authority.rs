@@ -24,8 +24,8 @@
 use verbund_model::catalogue::{Order, OrderStep};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{
-    Action, Evidence, EvidenceSubject, ExceptionSubject, KeyOwner, Millis, Node, Proposal, Site,
-    User, UserRole,
+    Action, Evidence, EvidenceSubject, ExceptionSubject, KeyOwner, Millis, Node, ObservationUpdate,
+    Proposal, Site, StoredReport, User, UserRole,
 };
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
@@ -281,11 +281,11 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::ConfirmAnchor { .. } => Needed::Node,
         C::RegisterStart { cluster }
         | C::Observe { cluster, .. }
-        | C::UpdateObservation { cluster, .. }
+        | C::UpdateObservation(ObservationUpdate { cluster, .. })
         | C::ReportCopies { cluster, .. }
         | C::ReportDatabase { cluster, .. }
         | C::ReportData { cluster, .. }
-        | C::ReportStored { cluster, .. }
+        | C::ReportStored(StoredReport { cluster, .. })
         | C::Receipt { cluster, .. } => Needed::Agent(cluster),
     }
 }

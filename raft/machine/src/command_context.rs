@@ -5,7 +5,8 @@ use std::sync::Arc;
 use verbund_identity::SignatureVerifier;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
-    Federation, KeyOwner, Millis, Node, Site, Standing, Versioned, Workload,
+    Federation, KeyOwner, Millis, Node, ObservationUpdate, Site, Standing, StoredReport, Versioned,
+    Workload,
 };
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Refusal};
@@ -206,9 +207,13 @@ impl CommandContext<'_> {
             C::WithdrawConsent { workload } => self.withdraw_consent(workload),
             C::RegisterStart { cluster } => self.register_start(cluster),
             C::Observe { cluster, observation } => self.observe(cluster, observation),
-            C::UpdateObservation { cluster, allocatable, foreign, ready, impairment } => {
-                self.update_observation(cluster, allocatable, foreign, *ready, impairment)
-            }
+            C::UpdateObservation(ObservationUpdate {
+                cluster,
+                allocatable,
+                foreign,
+                ready,
+                impairment,
+            }) => self.update_observation(cluster, allocatable, foreign, *ready, impairment),
             C::ConfirmObservations { except } => Ok(self.confirm_observations(except)),
             C::ApplyWorkload { name, organisation, customer, spec, expect, emergency } => {
                 let (organisation, customer, spec) =
@@ -249,7 +254,7 @@ impl CommandContext<'_> {
             C::ReportData { cluster, workload, report } => {
                 self.report_data(cluster, workload, report)
             }
-            C::ReportStored { cluster, workload, objects } => {
+            C::ReportStored(StoredReport { cluster, workload, objects }) => {
                 self.report_stored(cluster, workload, objects)
             }
             C::ChooseStandby { workload, cluster } => self.choose_standby(workload, cluster),

@@ -149,12 +149,12 @@ pub fn format_of(command: &Command) -> u32 {
         Command::ApplyEvidence { evidence } if evidence.kind.is_of_rules() => RULES,
         Command::RequestException { subject: ExceptionSubject::Place(_), .. }
         | Command::ReportVulnerability { .. } => RULES,
-        Command::UpdateObservation { .. } | Command::ConfirmObservations { .. } => QUIET_AGENTS,
+        Command::UpdateObservation(_) | Command::ConfirmObservations { .. } => QUIET_AGENTS,
         Command::ReportData { .. }
         | Command::ChooseStandby { .. }
         | Command::RelocateWithKeptFiles { .. }
         | Command::DiscardFiles { .. } => DATA_COPIES,
-        Command::ReportStored { .. } => STORED_DATA,
+        Command::ReportStored(_) => STORED_DATA,
         Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }

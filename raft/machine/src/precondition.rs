@@ -6,9 +6,9 @@ use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::Action;
 use verbund_model::resource::{
     Admission, Appointment, CatalogueEntry, ChangeTicket, Cluster, Consent, CryptoProfile,
-    Evidence, Exception, Federation, Incident, Invitation, Lease, LicenceVeto, Node, Organisation,
-    Placement, Policy, Proposal, RecordedDirective, RegisteredKey, ReportedFinding, RoleBinding,
-    SealedSecret, Site, TimingsInForce, User, Verdict, Workload,
+    Evidence, Exception, Federation, Incident, Invitation, Lease, LicenceVeto, Node,
+    ObservationUpdate, Organisation, Placement, Policy, Proposal, RecordedDirective, RegisteredKey,
+    ReportedFinding, RoleBinding, SealedSecret, Site, TimingsInForce, User, Verdict, Workload,
 };
 use verbund_model::{Command, Refusal};
 
@@ -57,7 +57,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ReportCopies { .. }
         | C::ReportDatabase { .. }
         | C::ReportData { .. }
-        | C::ReportStored { .. }
+        | C::ReportStored(_)
         | C::ReportVulnerability { .. }
         | C::ReportCrypto { .. }
         | C::CloseMonth {}
@@ -133,7 +133,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::CordonCluster { name: cluster, .. }
         | C::RemoveCluster { name: cluster }
         | C::RegisterStart { cluster }
-        | C::UpdateObservation { cluster, .. }
+        | C::UpdateObservation(ObservationUpdate { cluster, .. })
         | C::Observe { cluster, .. } => about::<Cluster>(state, cluster),
         C::ApplyEvidence { evidence } => about::<Evidence>(state, &evidence.name),
         C::DeleteEvidence { name } | C::ReviewEvidence { name, .. } => {

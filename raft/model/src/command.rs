@@ -14,11 +14,11 @@ use crate::id::{
 };
 use crate::key::PublicKey;
 use crate::resource::{
-    Action, Address, AdmissionRequest, Amounts, AuthorityStep, ClusterSpec, Consent,
-    CoordinatorSet, CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence,
-    ExceptionSubject, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation,
+    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
+    CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject,
+    Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, ObservationUpdate,
     OrgRole, Proofs, Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts,
-    SiteSignature, StoredObject, Suite, UserRole, VoterFinding, WorkloadSpec,
+    SiteSignature, StoredReport, Suite, UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -788,30 +788,10 @@ pub enum Command {
         workload: WorkloadName,
     },
     /// An agent reports the claims and kept objects that a workload has in its cluster.
-    ReportStored {
-        /// Name of the cluster.
-        cluster: ClusterName,
-        /// Name of the workload. It may have been deleted.
-        workload: WorkloadName,
-        /// The objects, at most 256. An empty list means that none is left.
-        objects: Vec<StoredObject>,
-    },
-    /// An agent replaces those parts of its last observation that change often. For the next seven
-    /// hours, it reports only changes.
-    UpdateObservation {
-        /// Name of the cluster.
-        cluster: ClusterName,
-        /// Resources that the ready Kubernetes nodes offer.
-        allocatable: Amounts,
-        /// Resources that pods outside of the federation's workloads request.
-        foreign: Amounts,
-        /// Whether the API server answers and the Kubernetes nodes run pods.
-        ready: bool,
-        /// Problem of the cluster. Empty if there is none.
-        impairment: String,
-    },
-    /// A node confirms that the agents which report only changes still renew their leases. Their
-    /// observations get the time of this entry.
+    ReportStored(StoredReport),
+    /// An agent replaces those parts of its last observation that change often.
+    UpdateObservation(ObservationUpdate),
+    /// A node gives the current time to the observations of quiet agents that renew their leases.
     ConfirmObservations {
         /// Names of the clusters from whose agents the node has received no renewal.
         except: BTreeSet<ClusterName>,

@@ -5,6 +5,7 @@
 
 mod address;
 mod admission;
+mod agent_report;
 mod amounts;
 mod authority;
 mod away;
@@ -46,6 +47,7 @@ pub use address::{API_NETWORK, Address, AddressError};
 pub use admission::{
     Admission, AdmissionRefusal, AdmissionRequest, Invitation, InvitationUse, Proofs,
 };
+pub use agent_report::{ObservationUpdate, StoredReport};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 use verbund_agent_core::{ObjectKey, Scope};
 use verbund_model::Command;
-use verbund_model::resource::{Amounts, Mode};
+use verbund_model::resource::{Amounts, Mode, ObservationUpdate};
 
 use crate::desk::{Fixture, copy};
 
@@ -40,7 +40,7 @@ fn bytes(fixture: &Fixture) -> usize {
 fn logged(fixture: &Fixture) -> Amounts {
     let foreign = fixture.last_command(|command| match command {
         Command::Observe { observation, .. } => Some(observation.foreign.clone()),
-        Command::UpdateObservation { foreign, .. } => Some(foreign.clone()),
+        Command::UpdateObservation(ObservationUpdate { foreign, .. }) => Some(foreign.clone()),
         _ => None,
     });
     foreign.unwrap()
@@ -143,7 +143,10 @@ async fn lost_kinds_and_a_failed_api_server_are_reported_at_once() {
     fixture.cluster.set_reachable(false);
     sleep(STEP).await;
     let last = fixture.commands().pop().unwrap();
-    assert!(matches!(last, Command::UpdateObservation { ready: false, .. }), "{last:?}");
+    assert!(
+        matches!(last, Command::UpdateObservation(ObservationUpdate { ready: false, .. })),
+        "{last:?}"
+    );
 }
 
 #[tokio::test(start_paused = true)]

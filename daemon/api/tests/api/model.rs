@@ -542,23 +542,23 @@ fn commands() -> Vec<Command> {
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
         Command::ConfirmObservations { except: [name("c")].into() },
-        Command::UpdateObservation {
+        Command::UpdateObservation(ObservationUpdate {
             cluster: name("c"),
             allocatable: observation().allocatable,
             foreign: observation().foreign,
             ready: true,
             impairment: String::new(),
-        },
+        }),
         Command::ReportData {
             cluster: name("c"),
             workload: name("w"),
             report: data_reports().remove(0),
         },
-        Command::ReportStored {
+        Command::ReportStored(StoredReport {
             cluster: name("c"),
             workload: name("w"),
             objects: stored_data().objects,
-        },
+        }),
         Command::ChooseStandby { workload: name("w"), cluster: name("c") },
         Command::RelocateWithKeptFiles {
             workload: name("w"),

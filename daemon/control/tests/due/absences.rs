@@ -6,7 +6,8 @@ use std::time::Duration;
 use verbund_control::{Controller, LocalObservations, Port as _};
 use verbund_lease::Standing;
 use verbund_model::resource::{
-    FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding,
+    FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, ObservationUpdate, SignedFinding,
+    VoterFinding,
 };
 use verbund_model::{Command, WrittenResource};
 
@@ -120,8 +121,13 @@ async fn observation_is_confirmed_only_while_its_agent_asks() {
             let scenario = &mut *scene.leader.node.0.lock().unwrap();
             let (cluster, ready) = (name("c-site-b"), true);
             let (allocatable, foreign, impairment) = Default::default();
-            let update =
-                Command::UpdateObservation { cluster, allocatable, foreign, ready, impairment };
+            let update = Command::UpdateObservation(ObservationUpdate {
+                cluster,
+                allocatable,
+                foreign,
+                ready,
+                impairment,
+            });
             scenario.federation.act(&scenario.agent("c-site-b"), update);
             scenario.federation.clock += AWAY / 2;
             scenario.federation.clock

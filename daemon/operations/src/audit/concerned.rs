@@ -10,7 +10,7 @@ use verbund_machine::State;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
     Action, DataReport, DatabaseReport, DirectiveAction, DirectiveSignature, EvidenceSubject,
-    SignedDirective,
+    SignedDirective, StoredReport,
 };
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
@@ -300,7 +300,7 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                 C::ApplyEvidence { evidence } if evidence.kind.is_measured()
             ) || matches!(
                 command.as_ref(),
-                C::ReportStored { objects, .. } if !objects.is_empty()
+                C::ReportStored(StoredReport { objects, .. }) if !objects.is_empty()
             ) || matches!(
                 command.as_ref(),
                 C::OpenSession {}
@@ -311,7 +311,7 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                     | C::ReportCrypto { .. }
                     | C::RegisterStart { .. }
                     | C::Observe { .. }
-                    | C::UpdateObservation { .. }
+                    | C::UpdateObservation(_)
                     | C::ConfirmObservations { .. }
                     | C::ReportCopies { .. }
                     | C::Receipt { .. }

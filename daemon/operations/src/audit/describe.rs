@@ -5,8 +5,8 @@ use verbund_audit::Said;
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Action, DataReport, DatabaseReport, Discarded, KeyOwner, Measurement, SignedDirective,
-    VoterFinding,
+    Action, DataReport, DatabaseReport, Discarded, KeyOwner, Measurement, ObservationUpdate,
+    SignedDirective, StoredReport, VoterFinding,
 };
 use verbund_model::view::Kind;
 use verbund_model::{
@@ -286,7 +286,7 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ReportCrypto { .. } => t!("did-report-crypto"),
         C::RegisterStart { cluster } => t!("did-agent-start", cluster = cluster.to_string()),
         C::ConfirmObservations { .. } => t!("did-confirm-observations"),
-        C::Observe { cluster, .. } | C::UpdateObservation { cluster, .. } => {
+        C::Observe { cluster, .. } | C::UpdateObservation(ObservationUpdate { cluster, .. }) => {
             t!("did-observe", cluster = cluster.to_string())
         }
         C::ReportCopies { cluster, .. } => t!("did-report-copies", cluster = cluster.to_string()),
@@ -295,7 +295,7 @@ fn command_told(state: &State, command: &Command) -> String {
         }
         C::ReportDatabase { cluster, workload, report } => database_told(cluster, workload, report),
         C::ReportData { cluster, workload, report } => data_told(cluster, workload, report),
-        C::ReportStored { cluster, workload, objects } => {
+        C::ReportStored(StoredReport { cluster, workload, objects }) => {
             let (workload, cluster) = (workload.to_string(), cluster.to_string());
             if objects.is_empty() {
                 t!("did-report-stored-none", workload = workload, cluster = cluster)

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use verbund_model::Command;
-use verbund_model::resource::{Amounts, Observation};
+use verbund_model::resource::{Amounts, Observation, ObservationUpdate};
 
 use crate::scenario::{Scenario, ended, observation, restored};
 use crate::support::build::name;
@@ -13,7 +13,13 @@ const MINUTE: u64 = 60_000;
 fn update(cluster: &str) -> Command {
     let Observation { allocatable, ready, impairment, .. } = observation(true, "");
     let foreign = Amounts { pods: 7, ..Amounts::default() };
-    Command::UpdateObservation { cluster: name(cluster), allocatable, foreign, ready, impairment }
+    Command::UpdateObservation(ObservationUpdate {
+        cluster: name(cluster),
+        allocatable,
+        foreign,
+        ready,
+        impairment,
+    })
 }
 
 /// Returns a federation in which the agents of `c-nord` and `c-site-b` are quiet.

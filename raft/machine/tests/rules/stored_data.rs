@@ -4,8 +4,8 @@
 use verbund_machine::STORED_DATA;
 use verbund_machine::limits::MAX_STORED_OBJECTS;
 use verbund_model::resource::{
-    CopyRole, FailoverAuthority, FenceLevel, LicenceVeto, Mode, StoredData, StoredObject, Usage,
-    UserRole, Waiting, WorkloadSpec,
+    CopyRole, FailoverAuthority, FenceLevel, LicenceVeto, Mode, StoredData, StoredObject,
+    StoredReport, Usage, UserRole, Waiting, WorkloadSpec,
 };
 use verbund_model::{Accepted, Command, Refusal};
 
@@ -29,7 +29,11 @@ pub fn claim(name: &str, usage: Usage) -> StoredObject {
 
 pub fn report(cluster: &str, workload: &str, objects: &[StoredObject]) -> Command {
     let objects = objects.to_vec();
-    Command::ReportStored { cluster: name(cluster), workload: name(workload), objects }
+    Command::ReportStored(StoredReport {
+        cluster: name(cluster),
+        workload: name(workload),
+        objects,
+    })
 }
 
 fn automatic(mode: Mode) -> WorkloadSpec {

@@ -14,7 +14,7 @@ use verbund_agent_core::{
 use verbund_identity::TrustDomain;
 use verbund_keys::{InitOptions, KdfParameters, Passphrase, SiteKeys};
 use verbund_machine::State;
-use verbund_model::resource::Usage;
+use verbund_model::resource::{StoredReport, Usage};
 use verbund_model::{Command, WorkloadName};
 
 use super::application::OPERATORS;
@@ -142,7 +142,8 @@ impl Agent {
                 log.submit(by, Command::Receipt { cluster, workload, epoch }).unwrap();
             }
             Act::ReportStored { objects } => {
-                log.submit(by, Command::ReportStored { cluster, workload, objects }).unwrap();
+                log.submit(by, Command::ReportStored(StoredReport { cluster, workload, objects }))
+                    .unwrap();
             }
             other => assert!(other.is_report(), "the model cannot carry out {other:?}"),
         }

@@ -1,0 +1,36 @@
+//! The contents of the commands with which agents report about their clusters.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{Amounts, StoredObject};
+use crate::id::{ClusterName, WorkloadName};
+
+/// The claims and kept objects of a workload in one cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct StoredReport {
+    /// Name of the cluster.
+    pub cluster: ClusterName,
+    /// Name of the workload. It may have been deleted.
+    pub workload: WorkloadName,
+    /// The objects, at most 256. An empty list means that none is left.
+    pub objects: Vec<StoredObject>,
+}
+
+/// The parts of an observation that change often. For the next seven hours, the agent reports only
+/// changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ObservationUpdate {
+    /// Name of the cluster.
+    pub cluster: ClusterName,
+    /// Resources that the ready Kubernetes nodes offer.
+    pub allocatable: Amounts,
+    /// Resources that pods outside of the federation's workloads request.
+    pub foreign: Amounts,
+    /// Whether the API server answers and the Kubernetes nodes run pods.
+    pub ready: bool,
+    /// Problem of the cluster. Empty if there is none.
+    pub impairment: String,
+}
