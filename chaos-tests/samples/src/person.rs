@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use verbund_identity::{Envelope, Statement, key_id};
+use verbund_identity::{Directive, Envelope, Statement, key_id};
 use verbund_keys::{KeyError, SignError, Signer as _, SoftwareKey};
-use verbund_model::resource::Millis;
+use verbund_model::resource::{Der, DirectiveSignature, Millis};
 use verbund_model::{Algorithm, Command, FederationId, KeyId, PublicKey};
 
 /// Validity of statements, in milliseconds.
@@ -64,6 +64,11 @@ impl Person {
             now + VALIDITY,
             command,
         ))
+    }
+
+    pub fn sign_directive(&self, payload: &[u8]) -> Result<DirectiveSignature, SignError> {
+        let signature = Der(self.key.sign(&Directive::message(payload))?);
+        Ok(DirectiveSignature { key: self.id(), signature })
     }
 
     pub fn sign(&self, statement: &Statement) -> Result<Envelope, SignError> {

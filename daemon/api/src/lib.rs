@@ -17,6 +17,7 @@ pub mod description;
 mod fields;
 mod frames;
 mod gate;
+mod known_format;
 mod language;
 mod layer;
 mod page;

@@ -54,6 +54,9 @@ pub fn watched_by_default() -> impl Iterator<Item = Kind> {
     Kind::ALL.iter().copied().filter(|kind| !LATER_KINDS.contains(kind))
 }
 
+/// The header with the newest log format that the caller knows.
+pub const VERBUND_FORMAT: HeaderName = HeaderName::from_static("verbund-format");
+
 /// The header with the proof of who asks a question about a workload, as [`write_asked`] writes it.
 pub const VERBUND_ASKED: HeaderName = HeaderName::from_static("verbund-asked");
 /// Maximum size of that header in bytes.

@@ -119,6 +119,7 @@ impl Http {
         let mut request = Request::builder()
             .method(method)
             .uri(format!("https://{HOST}{path}"))
+            .header(verbund_api::wire::VERBUND_FORMAT, verbund_machine::FORMAT)
             .header(ACCEPT, "application/json, */*;q=0.1");
         let language =
             if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };

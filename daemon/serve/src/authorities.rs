@@ -117,9 +117,11 @@ fn other(site: &SiteName, of: Authority, end: Millis, now: Millis) -> Option<Not
             "verbund keys rotate root prepare --out root.json",
             ROOT_AHEAD / 2,
         ),
-        Authority::Ca => ("ca", "issuing-ca-expires", "verbund keys rotate ca renew", CA_AHEAD / 2),
-        Authority::AnchoredCa => {
+        Authority::AnchoredCa if now < end => {
             ("ca", "issuing-ca-expires", "verbund keys rotate ca prepare", CA_AHEAD / 2)
+        }
+        Authority::Ca | Authority::AnchoredCa => {
+            ("ca", "issuing-ca-expires", "verbund keys rotate ca renew", CA_AHEAD / 2)
         }
     };
     let (subject, named) = (Some(format!("site {site}")), site.to_string());
@@ -197,6 +199,9 @@ fn ca_notice(end: Millis, now: Millis) -> Option<Notice> {
 }
 
 fn anchor_notice(end: Millis, now: Millis) -> Option<Notice> {
+    if now >= end {
+        return ca_notice(end, now);
+    }
     ending("issuing-ca-expires", end, CA_AHEAD, now, |end| t!("notice-anchor-ends", end = end))
 }
 

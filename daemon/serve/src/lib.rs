@@ -169,7 +169,11 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
         endless.spawn(async move { connections.serve(acceptor).await });
     }
 
-    endless.spawn(rosters::offer(started.node.clone(), start::dialer(config)?));
+    endless.spawn(rosters::offer(
+        started.node.clone(),
+        started.trust.clone(),
+        start::dialer(config)?,
+    ));
 
     // Wait for directives before serving users and agents, because their site may have been
     // excluded while this node was down. Limit the wait, because a disconnected site must still

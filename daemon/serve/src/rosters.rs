@@ -2,13 +2,14 @@
 //! when this one was admitted, so the connection shows no certificate. It verifies that of the node.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 use verbund_join::client::offer_rosters;
 use verbund_model::NodeId;
 use verbund_node::{NodeHandle, SignedRoster};
-use verbund_tls::Dialer;
+use verbund_tls::{Dialer, Pin, Pinned, Trust};
 
 use crate::standing::contacts_of;
 
@@ -17,7 +18,7 @@ const INTERVAL: Duration = Duration::from_secs(5);
 const AFTER_DELIVERY: Duration = Duration::from_secs(25);
 
 /// Runs until it is cancelled.
-pub async fn offer(node: NodeHandle, dialer: Dialer) {
+pub async fn offer(node: NodeHandle, trust: Arc<Trust>, dialer: Dialer) {
     let mut delivered: BTreeMap<NodeId, Instant> = BTreeMap::new();
     loop {
         tokio::time::sleep(INTERVAL).await;
@@ -30,7 +31,7 @@ pub async fn offer(node: NodeHandle, dialer: Dialer) {
         }
 
         let rosters = node.rosters();
-        let offers = due.into_iter().map(|peer| deliver(&node, &dialer, peer, &rosters));
+        let offers = due.into_iter().map(|peer| deliver(&node, &trust, &dialer, peer, &rosters));
         delivered.extend(join_all(offers).await.into_iter().flatten());
     }
 }
@@ -38,12 +39,19 @@ pub async fn offer(node: NodeHandle, dialer: Dialer) {
 /// Returns the peer and the time, if it has received all rosters.
 async fn deliver(
     node: &NodeHandle,
+    trust: &Trust,
     dialer: &Dialer,
     peer: NodeId,
     rosters: &[SignedRoster],
 ) -> Option<(NodeId, Instant)> {
-    let contacts = contacts_of(&node.read_stale().0, |node| node == peer);
-    for (_, addresses, pinned) in contacts {
+    let (_, addresses, Pinned { domain, .. }) =
+        contacts_of(&node.read_stale().0, |node| node == peer).pop()?;
+    // Unlike the state, the bundle has the roots of a repair that the log has not recorded yet.
+    let anchors = trust.bundle().domains.get(domain.as_ref()?)?.anchors.clone();
+
+    for anchor in anchors {
+        let Ok(pin) = Pin::of_certificate(&anchor) else { continue };
+        let pinned = Pinned { pin, domain: domain.clone() };
         match offer_rosters(dialer, (&addresses, &pinned), rosters).await {
             Ok(()) => return Some((peer, Instant::now())),
             Err(error) => tracing::debug!(%peer, %error, "cannot offer rosters; retrying"),

@@ -157,7 +157,11 @@ impl Rotation {
             if !has_ca || keys.opener(&site.sealing_key).is_none() {
                 self.load(&mut keys)?;
             }
-            self.must_issue |= keys.activate(&wanted)?;
+            // The state names an expired CA until the log has recorded its replacement.
+            let now = OffsetDateTime::now_utc();
+            if !keys.cas().any(|ca| ca.id() == wanted && ca.has_expired(now)) {
+                self.must_issue |= keys.activate(&wanted)?;
+            }
             let gone = keys.cas().any(|ca| site.retired.contains(&ca.id()));
             if gone { keys.retire(&site.retired)? } else { 0 }
         };

@@ -207,7 +207,11 @@ impl DirectiveStore {
     ) -> bool {
         let hash = Directive::hash_of(&signed);
         let mut directives = self.directives();
-        if directives.held.contains_key(&hash) {
+        if let Some(held) = directives.held.get_mut(&hash) {
+            // So far, only a roster may have proven it. The disk needs a proof that lasts.
+            if held.unkept.is_some() {
+                (held.signed, held.unkept) = (signed, Some(federation));
+            }
             return false;
         }
         directives.hold(hash, DirectiveState::new(directive, signed, heard, Some(federation)));

@@ -27,6 +27,7 @@ use crate::body::{collect, expect_type, json, query};
 use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
+use crate::known_format::KnownFormat;
 use crate::layer::Instance;
 use crate::port::{
     Consistency, DirectiveView, Drawn, Federation, LogEndView, Question, WantedExclusion,
@@ -164,6 +165,7 @@ pub fn describe_list(to: &mut Description) {
     )
     .for_users()
     .reads()
+    .common(&["KnownFormat"])
     .answers::<Vec<DirectiveView>>(200, "The directives.", &MARKS)
     .end();
 }
@@ -172,9 +174,10 @@ pub fn describe_list(to: &mut Description) {
 pub async fn list<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
+    known: KnownFormat,
 ) -> Result<Response, Problem> {
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
-    Ok((marks, Json(service.federation.directives())).into_response())
+    Ok((marks, Json(known.filter(service.federation.directives()))).into_response())
 }
 
 pub fn describe_get(to: &mut Description) {
@@ -220,6 +223,7 @@ pub fn describe_watch(to: &mut Description) {
     )
     .for_users()
     .reads()
+    .common(&["KnownFormat"])
     .problems(&[ProblemKind::TooManyStreams])
     .answers_as(
         (200, "Server-sent events: `directive` (data: LiveDirective). A `problem` (data: Problem) ends the stream."),
@@ -236,6 +240,7 @@ pub async fn watch<F: Federation>(
     Extension(language): Extension<Lang>,
     Extension(instance): Extension<Instance>,
     caller: Caller,
+    known: KnownFormat,
 ) -> Result<Response, Problem> {
     let reader = reader_name(&caller)?.clone();
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
@@ -251,7 +256,7 @@ pub async fn watch<F: Federation>(
             let mut live = live?;
             match live.next().await {
                 Ok(changed) => Some((
-                    changed.iter().map(|view| message("directive", view)).collect(),
+                    known.filter(changed).iter().map(|view| message("directive", view)).collect(),
                     Some(live),
                 )),
                 Err(problem) => {

@@ -21,6 +21,7 @@ use crate::caller::Caller;
 use crate::conditional::{etag, tagged};
 use crate::description::{Description, MARKS, schema};
 use crate::fields::Fields;
+use crate::known_format::KnownFormat;
 use crate::page::{Continue, DEFAULT_LIMIT, MAX_LIMIT};
 use crate::port::{Among, Consistency, Detail, Federation, ReadState};
 use crate::problem::{Problem, ProblemKind};
@@ -138,6 +139,7 @@ fn describe_kind(to: &mut Description, kind: Kind, description: &Value) {
     to.get(&format!("/v1/{plural}"), &format!("list{}", pascal(plural)), "resources", &summary)
         .for_users()
         .reads()
+        .common(if kind == Kind::Directive { &["KnownFormat"] } else { &[] })
         .query::<ListQuery>()
         .without("fields")
         .unless_known(&TAGGED)
@@ -206,7 +208,7 @@ fn describe_any(to: &mut Description) {
         .more("Each kind also has its own operation with typed answers. Only this operation supports `fields`.")
         .for_users()
         .reads()
-        .common(&["Kind"])
+        .common(&["Kind", "KnownFormat"])
         .query::<ListQuery>()
         .problems(&[ProblemKind::NoSuchPath])
         .unless_known(&TAGGED)
@@ -230,6 +232,7 @@ fn describe_any(to: &mut Description) {
 pub async fn list<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
+    known: KnownFormat,
     headers: HeaderMap,
     path: Result<Path<String>, PathRejection>,
     parsed: Result<Query<ListQuery>, QueryRejection>,
@@ -244,19 +247,19 @@ pub async fn list<F: Federation>(
 
     let reading = service.read_for(&caller, asked.consistency).await?;
     let state = &reading.view.state;
-    // At one index, a URL always has the same answer, so the index is a strong tag.
+    // At one index, a request always has the same answer, so the index is a strong tag.
     let tag = etag(state.index());
     if crate::conditional::is_known(&headers, &tag) {
         return Ok(tagged(&headers, tag, reading.headers(), ()));
     }
 
-    let page = page(&**state, kind, after, limit, (selector.as_ref(), fields.as_ref()));
+    let page = page(&**state, (kind, known), after, limit, (selector.as_ref(), fields.as_ref()));
     Ok(tagged(&headers, tag, reading.headers(), Json(page)))
 }
 
 fn page(
     state: &dyn ReadState,
-    kind: Kind,
+    (kind, known): (Kind, KnownFormat),
     mut after: Option<String>,
     limit: usize,
     (selector, fields): (Option<&Selector>, Option<&Fields>),
@@ -283,7 +286,8 @@ fn page(
                 break;
             }
             let listed = whole(&resource);
-            if selector.is_none_or(|selector| selector.matches(&listed)) {
+            if known.covers(&resource) && selector.is_none_or(|selector| selector.matches(&listed))
+            {
                 let complete = (sends_manifests && !lists_manifests)
                     .then(|| state.get(kind, &resource.metadata.name));
                 items.push(selected(complete.flatten().as_ref().map_or(listed, whole), fields));

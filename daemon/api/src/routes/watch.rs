@@ -12,6 +12,7 @@ use axum::extract::rejection::QueryRejection;
 use axum::extract::{Extension, Query, State};
 use axum::response::sse::{Event as Message, KeepAlive, Sse};
 use axum::response::{IntoResponse, Response};
+use futures::future::ready;
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt as _};
 use http::HeaderMap;
@@ -20,13 +21,14 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 use verbund_model::UserId;
-use verbund_model::view::{Event, Kind};
+use verbund_model::view::{Event, Kind, Resource};
 use verbund_texts::{Lang, t};
 
 use crate::body::{bad_query, query};
 use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
+use crate::known_format::KnownFormat;
 use crate::layer::Instance;
 use crate::port::{Among, Consistency, Detail, Federation, ReadState, WatchItem, WatchResult};
 use crate::position::Position;
@@ -79,7 +81,7 @@ pub fn describe(to: &mut Description) {
     .for_users()
     .reads()
     .query::<WatchQuery>()
-    .common(&["LastEventId"])
+    .common(&["LastEventId", "KnownFormat"])
     .problems(&[ProblemKind::BadHeader, ProblemKind::Gone, ProblemKind::TooManyStreams])
     .answers_as((200, events), "text/event-stream", json!({"type": "string"}), &MARKS)
     .end();
@@ -90,6 +92,7 @@ pub async fn watch<F: Federation>(
     Extension(language): Extension<Lang>,
     Extension(instance): Extension<Instance>,
     caller: Caller,
+    known: KnownFormat,
     headers: HeaderMap,
     parsed: Result<Query<WatchQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
@@ -117,8 +120,16 @@ pub async fn watch<F: Federation>(
         .in_time(service.federation.watch(from, &kinds, detail))
         .await
         .ok_or_else(Problem::timeout)??;
+    let is_known = move |item: &WatchResult| match item {
+        Ok(WatchItem::Event(event)) => known.covers(&event.resource),
+        _ => true,
+    };
+    let changes = changes.filter(move |item| ready(is_known(item))).boxed();
+
     let head = match begin {
         Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), parts(&kinds, &omit), detail)
+            .filter(move |resource| ready(known.covers(resource)))
+            .map(|resource| message("resource", &resource))
             .chain(bookmark_once(index, true))
             .boxed(),
         Begin::Now => bookmark_once(index, false).boxed(),
@@ -191,23 +202,22 @@ fn snapshot(
     state: Arc<dyn ReadState>,
     parts: Vec<(Kind, Among)>,
     detail: Detail,
-) -> impl Stream<Item = Message> + Send {
-    let pages = stream::iter(parts).flat_map(move |(kind, among)| {
+) -> impl Stream<Item = Resource> + Send {
+    stream::iter(parts).flat_map(move |(kind, among)| {
         let state = Arc::clone(&state);
         stream::unfold(Some(None::<String>), move |after| {
             let page =
                 after.map(|after| state.list_part(kind, (&among, detail), after.as_deref(), PAGE));
             let last = page.as_ref().filter(|p| p.len() == PAGE).and_then(|p| p.last());
             let next = last.map(|resource| Some(resource.metadata.name.clone()));
-            futures::future::ready(page.map(|page| (stream::iter(page), next)))
+            ready(page.map(|page| (stream::iter(page), next)))
         })
         .flatten()
-    });
-    pages.map(|resource| message("resource", &resource))
+    })
 }
 
 fn bookmark_once(index: u64, snapshot: bool) -> impl Stream<Item = Message> + Send {
-    stream::once(futures::future::ready(bookmark(index, snapshot)))
+    stream::once(ready(bookmark(index, snapshot)))
 }
 
 fn bookmark(index: u64, snapshot: bool) -> Message {

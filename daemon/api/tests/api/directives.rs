@@ -10,8 +10,8 @@ use verbund_api::Caller;
 use verbund_api::port::{Awaited, DirectiveView, LogEndView, SeenHead, TakeError, WantedExclusion};
 use verbund_identity::directive::{SCHEMA, to_file};
 use verbund_identity::{Directive, DirectiveError, Receipt, SignedReceipt};
-use verbund_model::resource::{Der, DirectiveAction, DirectiveSignature, SignedDirective};
-use verbund_model::{Hash, KeyId, NodeId};
+use verbund_model::resource::{Der, DirectiveAction, DirectiveSignature, Repair, SignedDirective};
+use verbund_model::{FederationId, Hash, KeyId, NodeId};
 
 use crate::client::{Client, request};
 use crate::memory::{START, federation_id};
@@ -35,6 +35,12 @@ fn directive(number: u64, predecessor: Hash) -> Directive {
         },
         accept_quorum_loss: false,
     }
+}
+
+/// Returns a repair that is the first directive of a federation.
+pub fn waiver(federation: FederationId) -> Directive {
+    let order = DirectiveAction::Repair { repair: Repair::WaiveWait {}, reason: "r".to_owned() };
+    Directive { federation, order, ..directive(1, federation.0) }
 }
 
 fn signed(number: u64) -> SignedDirective {
@@ -236,4 +242,21 @@ async fn watch_sends_all_directives_then_changes() {
     client.memory.directives.send_modify(|all| all[0].awaited.clear());
     let changed = next(&mut body).await;
     assert_eq!((&changed["number"], &changed["awaited"]), (&json!(1), &json!([])));
+}
+
+#[tokio::test]
+async fn live_repair_is_listed_only_for_callers_that_know_its_format() {
+    let client = Client::new();
+    let repair = DirectiveView { order: waiver(federation_id()).order, ..held(1) };
+    client.memory.directives.send_replace(vec![repair, held(2)]);
+
+    for (headers, first) in [(&[][..], 2), (&[("verbund-format", "8")][..], 1)] {
+        let list = client.get_with("/v1/directives/live", headers).await.json();
+        assert_eq!(list[0]["number"], first);
+
+        let path = "/v1/directives/live/watch";
+        let watch = request(Method::GET, path, client.user.caller(), headers, Body::empty());
+        let mut body = client.send(watch).await.into_body().into_data_stream();
+        assert_eq!(next(&mut body).await["number"], first);
+    }
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, now, read_argument};
 use verbund_identity::CaCertificate;
-use verbund_model::resource::{Action, Der, Land, NewRoot, Repair, Site, Voucher};
+use verbund_model::resource::{Action, Land, NewRoot, Repair, Site, Voucher};
 use verbund_model::view::Kind;
 use verbund_model::{Command, SiteName};
 use verbund_texts::t;
@@ -41,9 +41,9 @@ pub enum Agreement {
 
 /// A site's request for a new trust anchor.
 struct Request {
-    site: SiteName,
-    certificate: Der,
-    voucher: Voucher,
+    new: NewRoot,
+    /// Whether the present anchor has expired. Each node checks that again.
+    has_expired: bool,
 }
 
 impl Request {
@@ -57,25 +57,23 @@ impl Request {
             ))
         };
 
+        if let Ok(new) = serde_json::from_str(&text) {
+            return Ok(Self { new, has_expired: true });
+        }
         match serde_json::from_str(&text).map_err(|error| malformed(error.to_string()))? {
             Action::ReplaceAnchor { site, certificate, voucher } => {
-                Ok(Self { site, certificate, voucher })
+                let has_expired = has_expired_link(&voucher);
+                Ok(Self { new: NewRoot { site, certificate, voucher }, has_expired })
             }
             other => Err(malformed(proposal::act(&other)?)),
         }
     }
+}
 
-    /// Returns the new root if its link has expired, which it does with the present root.
-    fn after_expiry(&self) -> Option<NewRoot> {
-        let Voucher::Root { link } = &self.voucher else { return None };
-        let end = CaCertificate::from_der(&link.0).ok()?.not_after;
-
-        (end < (now() / 1000).cast_signed()).then(|| NewRoot {
-            site: self.site.clone(),
-            certificate: self.certificate.clone(),
-            link: link.clone(),
-        })
-    }
+/// Returns true if the link to a new root has expired, which it does with the present root.
+fn has_expired_link(voucher: &Voucher) -> bool {
+    let Voucher::Root { link } = voucher else { return false };
+    CaCertificate::from_der(&link.0).is_ok_and(|link| link.not_after < (now() / 1000).cast_signed())
 }
 
 /// Reads the files in which sites ask for new trust anchors. Several are allowed only for expired
@@ -90,16 +88,18 @@ pub async fn replace_root(
     }
     let requests = files.iter().map(|file| Request::read(file)).collect::<Result<Vec<_>, _>>()?;
     for (request, read_out) in requests.iter().zip(fingerprints) {
-        check_fingerprint(read_out, &of_anchors(std::slice::from_ref(&request.certificate))?)?;
+        check_fingerprint(read_out, &of_anchors(std::slice::from_ref(&request.new.certificate))?)?;
     }
 
-    if let Some(roots) = requests.iter().map(Request::after_expiry).collect() {
+    if requests.iter().all(|request| request.has_expired) {
+        let roots = requests.into_iter().map(|request| request.new).collect();
         return Ok(Agreement::Directive(Repair::ReplaceRoots { roots }));
     }
-    let Ok([Request { site, certificate, voucher }]) = <[Request; 1]>::try_from(requests) else {
+    let Ok([Request { new, .. }]) = <[Request; 1]>::try_from(requests) else {
         return Err(Failure::usage(t!("replace-root-several")));
     };
 
+    let NewRoot { site, certificate, voucher } = new;
     let Some(found) = client.named::<Site>(Kind::Site, site.as_str()).await? else {
         return Err(resource::none(Kind::Site, site.as_str()));
     };

@@ -12,10 +12,12 @@ use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_identity::{authority_binding, key_id};
 use verbund_join::RENEW;
+use verbund_join::enrolment::Enrolment;
 use verbund_keys::{
-    Anchor, Certificate, CertificateIssue, Signer as _, SiteKeys, StoredAuthority, TokenUri,
+    Anchor, Certificate, CertificateIssue, IssuingCa, Signer as _, SiteKeys, StoredAuthority,
+    TokenUri,
 };
-use verbund_model::resource::{AuthorityPhase, AuthorityStep, Der, Site, Voucher};
+use verbund_model::resource::{AuthorityPhase, AuthorityStep, Der, NewRoot, Site, Voucher};
 use verbund_model::{Command, FederationId, KeyId};
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::key_cost::passphrase_cost;
@@ -113,29 +115,38 @@ pub struct CaOptions {
     pub custody: Option<TokenUri>,
 }
 
+/// The result of renewing a CA.
+pub enum Renewal {
+    /// There is a new certificate. The daemon should renew its own next.
+    Done,
+    /// The root is elsewhere, and has to sign this request.
+    AskRoot(CaRequest),
+    /// The authority's PKI has to sign this request.
+    AskPki(CaRequest),
+    /// The new CA issues here. Other sites trust it once coordinators have signed a directive.
+    Anchor(NextAnchor),
+}
+
 /// Has the root sign another certificate for the same CA. Others trust the CA by its key, so
 /// neither an approval nor a connection is needed. This also helps if all certificates have
 /// expired.
 ///
-/// It is not possible below an authority's PKI. There the federation knows the site by the CA's
-/// certificate itself, and uses the current one until it expires.
-///
-/// Returns a request if the root is elsewhere. `None` means that there is a new certificate, and
-/// that the daemon should renew its own next.
+/// Below an authority's PKI, the federation knows the site by the CA's certificate itself. There,
+/// this fails until that has expired, and then replaces the CA.
 pub fn renew(
     local: &LocalSite,
     options: &CaOptions,
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
-) -> Result<Option<CaRequest>, Failure> {
+) -> Result<Renewal, Failure> {
     let directory = local.keys();
     if SiteKeys::anchor_in(&directory)? == Anchor::AuthorityPki {
-        return Err(Failure::new(t!("keys-renew-anchor")).remedy(t!("keys-renew-anchor-remedy")));
+        return replace_expired(local, options, passphrases, tell);
     }
 
     if let Some(answer) = &options.certificate {
         warn(&accept(&directory, answer)?, tell);
-        return Ok(None);
+        return Ok(Renewal::Done);
     }
 
     let unlocking =
@@ -144,12 +155,76 @@ pub fn renew(
     if keys.root_key_is_here() {
         keys.renew_ca(unlocking.access(), VALIDITY, OffsetDateTime::now_utc())?;
         service::hand_over(&local.data_dir)?;
-        return Ok(None);
+        return Ok(Renewal::Done);
     }
 
     let file = options.request.clone().unwrap_or_else(|| directory.join("ca-renewal.csr"));
     files::replace(&file, keys.ca_request()?.as_bytes())?;
-    Ok(Some(CaRequest { file, key: keys.ca().id() }))
+    Ok(Renewal::AskRoot(CaRequest { file, key: keys.ca().id() }))
+}
+
+/// Replaces an expired CA below an authority's PKI, without a connection. The expired CA signs for
+/// its successor, which may have the same key.
+fn replace_expired(
+    local: &LocalSite,
+    options: &CaOptions,
+    passphrases: &Passphrases,
+    tell: &mut dyn FnMut(&str),
+) -> Result<Renewal, Failure> {
+    let (directory, now) = (local.keys(), OffsetDateTime::now_utc());
+    let source = passphrases.of_site(local.config.as_ref(), tell);
+    let unlocking = Unlocking::to_add(source, &directory, None)?;
+    let access = unlocking.access();
+    let mut keys = SiteKeys::open(&directory, unlocking.access())?;
+
+    // An earlier run, or `keys init`, may have installed the answer.
+    let answer = options.certificate.as_deref().map(read).transpose()?;
+    let offered = answer.as_ref().and_then(|answer| Certificate::all_from_file(answer).ok());
+    let is_installed = offered.is_some_and(|all| all.contains(keys.ca().certificate()));
+    if !keys.ca().has_expired(now) && !is_installed {
+        return Err(Failure::new(t!("keys-renew-anchor")).remedy(t!("keys-renew-anchor-remedy")));
+    }
+    let (Enrolment { federation, site, .. }, _) = Enrolment::read(&local.data_dir)?;
+
+    // Continue a replacement that began before the expiry.
+    let mut next = keys.cas().find(|ca| !ca.has_expired(now)).map(IssuingCa::id);
+    if let Some(answer) = answer {
+        let (id, issues) = SiteKeys::accept_authority(&directory, answer, now)?;
+        warn(&issues, tell);
+        next = Some(id);
+    }
+    let is_next = |one: &StoredAuthority| next.map_or(one.certificate.is_none(), |id| one.id == id);
+    let new = match SiteKeys::authorities(&directory)?.into_iter().find(is_next) {
+        Some(new) => new,
+        None => SiteKeys::new_authority(&directory, &access, passphrase_cost(), VALIDITY, now)?,
+    };
+    let Some(certificate) = &new.certificate else {
+        return Ok(Renewal::AskPki(request(&new, options.request.as_deref())?));
+    };
+
+    let certificate = Der(certificate.der().to_vec());
+    let binding = authority_binding(&federation, &site, &certificate);
+    let expired = keys.cas().find(|ca| ca.has_expired(now)).unwrap_or(keys.ca());
+    let voucher = Voucher::Authority {
+        endorsement: Der(expired.signer().sign(&binding)?),
+        proof: Der(new.key.unlock(&access)?.sign(&binding)?),
+    };
+    let anchor = hand_over(&fresh_file(&new)?, &NewRoot { site, certificate, voucher }, true)?;
+
+    keys.load_authorities(&access)?;
+    keys.activate(&new.id)?;
+    service::hand_over(&local.data_dir)?;
+    Ok(Renewal::Anchor(anchor))
+}
+
+/// Returns the path of a new CA's file for the coordinators. Removes that of an earlier run, because
+/// new signatures are just as good.
+fn fresh_file(new: &StoredAuthority) -> Result<PathBuf, Failure> {
+    let out = new.request.with_extension("json");
+    if out.exists() {
+        std::fs::remove_file(&out)?;
+    }
+    Ok(out)
 }
 
 fn warn(issues: &[CertificateIssue], tell: &mut dyn FnMut(&str)) {
@@ -321,12 +396,8 @@ impl Rotation {
 
         let voucher =
             Voucher::Authority { endorsement: Der(keys.ca().signer().sign(&binding)?), proof };
-        let out = new.request.with_extension("json");
-        if out.exists() {
-            // Left by an earlier run. The new signatures are just as good.
-            std::fs::remove_file(&out)?;
-        }
-        Ok(NextCa::Anchor(hand_over(&out, self.site.name.clone(), certificate, voucher)?))
+        let anchor = NewRoot { site: self.site.name.clone(), certificate, voucher };
+        Ok(NextCa::Anchor(hand_over(&fresh_file(&new)?, &anchor, false)?))
     }
 }
 

@@ -10,7 +10,7 @@ use verbund_client::failure::Failure;
 use verbund_config::files;
 use verbund_identity::{CaCertificate, key_id};
 use verbund_keys::{CertificateError, SiteKeys, TokenUri};
-use verbund_model::resource::{Action, AuthorityStep, Der, Site, Voucher};
+use verbund_model::resource::{Action, AuthorityStep, Der, NewRoot, Site, Voucher};
 use verbund_model::{Command, KeyId, SiteName};
 use verbund_operations::key_cost::passphrase_cost;
 use verbund_texts::t;
@@ -51,19 +51,29 @@ pub fn prepare(
     }
 
     let voucher = Voucher::Root { link: Der(made.link.into_der()) };
-    hand_over(out, site, Der(made.certificate.into_der()), voucher)
+    let certificate = Der(made.certificate.into_der());
+    hand_over(out, &NewRoot { site, certificate, voucher }, false)
 }
 
-/// Writes the request to the coordinators.
+/// Writes the request to the coordinators. Unlike a root's link, a CA's signature does not show that
+/// the CA has expired, so the form of the file shows it.
 pub(super) fn hand_over(
     out: &Path,
-    site: SiteName,
-    certificate: Der,
-    voucher: Voucher,
+    new: &NewRoot,
+    has_ca_expired: bool,
 ) -> Result<NextAnchor, Failure> {
+    let NewRoot { site, certificate, voucher } = new.clone();
     let pin = CaCertificate::from_der(&certificate.0)?.spki_hash.to_string();
-    let action = Action::ReplaceAnchor { site: site.clone(), certificate, voucher };
-    let mut text = serde_json::to_vec_pretty(&action)?;
+
+    let mut text = if has_ca_expired {
+        serde_json::to_vec_pretty(new)?
+    } else {
+        serde_json::to_vec_pretty(&Action::ReplaceAnchor {
+            site: site.clone(),
+            certificate,
+            voucher,
+        })?
+    };
     text.push(b'\n');
     files::create(out, &text).map_err(|error| {
         Failure::new(t!(

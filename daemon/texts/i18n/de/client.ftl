@@ -90,6 +90,6 @@ client-no-site-remedy = Die Standorte auflisten: verbund get sites
 client-not-now-remedy = Ein Wartungsfenster abwarten, oder mit --emergency --reason TEXT einen Notfall-Change daraus machen. Ein Notfall-Change muss danach geprüft werden.
 client-planning = { $workload } planen
 client-stranger-remedy = Den Pin mit dem vergleichen, den „verbund describe site STANDORT“ in einem funktionierenden Kontext zeigt, oder mit der Ausgabe von „verbund found“ oder „verbund keys init“. Entweder der Pin oder die Adresse ist falsch, darum hilft Warten nicht. Den Pin berichtigen: verbund context add NAME --replace --pin PIN
-    Ist die Wurzel des Standorts abgelaufen, führt vorher ein Koordinator aus: verbund federation replace-root DATEI
+    Ist der Vertrauensanker des Standorts abgelaufen, führt vorher ein Koordinator aus: verbund federation replace-root DATEI
 client-site-exists-remedy = Hat der Standort nur seinen Knoten verloren, ohne Einladung einen neuen Knoten hinzufügen: verbund node add. Sind auch die Schlüssel des Standorts verloren, braucht er einen neuen Namen.
 client-no-organisation-remedy = Die Organisationen auflisten: verbund get organisations

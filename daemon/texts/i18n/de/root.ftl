@@ -5,7 +5,7 @@ help-keys-rotate-root_step = Schritt: status (die Wurzeln zeigen), prepare (die 
 help-keys-rotate-root_out = Datei für die Koordinatoren; sie darf nicht existieren.
 help-keys-rotate-root_valid = Wie lange die neue Wurzel gültig ist, etwa 1825d; höchstens sechs Jahre.
 help-keys-rotate-root_custody = Den neuen Schlüssel in diesem Token erzeugen: pkcs11:token=…?module-path=… (Vorgabe: dort, wo der bisherige ist).
-help-federation-replace-root_file = Datei des Standorts, die „verbund keys rotate root prepare“ geschrieben hat. Mehrere, wenn ihre Wurzeln abgelaufen sind.
+help-federation-replace-root_file = Datei des Standorts, die „verbund keys rotate root“ oder „verbund keys rotate ca“ geschrieben hat. Mehrere, wenn ihre Vertrauensanker abgelaufen sind.
 help-federation-replace-root_fingerprint = Fingerabdruck des neuen Vertrauensankers, wie ihn der Standort am Telefon vorliest; mindestens die ersten 16 Ziffern. Einer je Datei.
 root-present = gültig
 root-next = neu

@@ -90,6 +90,6 @@ client-no-site-remedy = List the sites: verbund get sites
 client-not-now-remedy = Wait for a maintenance window, or make it an emergency change with --emergency --reason TEXT. An emergency change must be reviewed afterwards.
 client-planning = planning the workload { $workload }
 client-stranger-remedy = Compare the pin with what "verbund describe site SITE" shows in a context that works, or with the output of "verbund found" or "verbund keys init". Either the pin or the address is wrong, so waiting does not help. To correct the pin: verbund context add NAME --replace --pin PIN
-    If the site's root has expired, a coordinator first runs: verbund federation replace-root FILE
+    If the site's trust anchor has expired, a coordinator first runs: verbund federation replace-root FILE
 client-site-exists-remedy = If the site has only lost its node, add a new node without an invitation: verbund node add. If the site's keys are lost, too, it needs a new name.
 client-no-organisation-remedy = List the organisations: verbund get organisations

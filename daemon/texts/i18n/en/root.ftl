@@ -5,7 +5,7 @@ help-keys-rotate-root_step = Step: status (show the roots), prepare (create the 
 help-keys-rotate-root_out = File for the coordinators; it must not exist.
 help-keys-rotate-root_valid = How long the new root is valid, such as 1825d; at most six years.
 help-keys-rotate-root_custody = Create the new key in this token: pkcs11:token=…?module-path=… (default: where the current key is).
-help-federation-replace-root_file = File from the site, which "verbund keys rotate root prepare" wrote. Several, if their roots have expired.
+help-federation-replace-root_file = File from the site, which "verbund keys rotate root" or "verbund keys rotate ca" wrote. Several, if their trust anchors have expired.
 help-federation-replace-root_fingerprint = Fingerprint of the new trust anchor, as the site reads it out by telephone; at least the first 16 digits. One for each file.
 root-present = valid
 root-next = new

@@ -6,7 +6,7 @@ use std::net::TcpStream;
 
 use verbund_kit::{Ports, Process, Said, Site, SiteNetwork, UserCli, WAIT_TIMEOUT};
 
-const RAFT: &str = "raft: {heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}";
+pub const RAFT: &str = "raft: {heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}";
 
 /// Returns a port that a daemon can use again after a restart.
 pub fn port() -> u16 {

@@ -3,10 +3,11 @@
 
 use std::fs;
 use std::process::Command;
+use std::time::Duration;
 
 use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT};
 
-use crate::sites::{found, join, site_with_pki, two_sites};
+use crate::sites::{RAFT, found, join, new_site, site_with_pki, two_sites};
 
 /// Returns a user whose commands and daemons follow [`shift`].
 fn with_shifted_clock() -> UserCli {
@@ -40,7 +41,11 @@ fn call(cli: &UserCli, line: &str) -> Said {
 }
 
 fn three_voters(cli: &UserCli) -> ([Site; 3], [Process; 3]) {
-    let sites = ["nord", "sued", "west"].map(|name| site_with_pki(cli, name));
+    three_voters_of(cli, site_with_pki)
+}
+
+fn three_voters_of(cli: &UserCli, site: fn(&UserCli, &str) -> Site) -> ([Site; 3], [Process; 3]) {
+    let sites = ["nord", "sued", "west"].map(|name| site(cli, name));
     let daemons =
         [found(cli, &sites[0]), join(cli, &sites[1], "DE-BY"), join(cli, &sites[2], "DE-NW")];
     for context in ["one", "sued", "west"] {
@@ -164,6 +169,101 @@ fn expired_roots_are_replaced_together_and_alone() {
     submit(cli, &format!("{replace} west.json --fingerprint {west}"));
     drop(at_sued);
     until_written(cli, "three-roots");
+}
+
+fn shell(cli: &UserCli, line: &str) {
+    Said::of(Command::new("sh").args(["-ec", line]).current_dir(cli.path(""))).unwrap().expect(0);
+}
+
+/// Lets an authority's PKI answer a request, in the file `answer.pem`.
+fn certify(cli: &UserCli, request: &str, days: u32) {
+    let line = format!(
+        "test -e pki.pem || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -nodes \
+             -subj /CN=authority -days 900 -keyout pki.key -out pki.pem
+         openssl x509 -req -in {request} -CA pki.pem -CAkey pki.key -sha384 -days {days} \
+             -copy_extensions copy -out answer.pem"
+    );
+    shell(cli, &line);
+}
+
+/// Returns a site whose CA is below an authority's PKI, and is valid for 30 days.
+fn site_below_an_authority(cli: &UserCli, name: &str) -> Site {
+    let (site, request) = (new_site(cli, name), format!("{name}.csr"));
+    let init = format!("keys init --site {name} --federation dvc --data-dir {name}/data");
+    call(cli, &format!("{init} --csr {request}")).expect(0);
+
+    certify(cli, &request, 30);
+    let said = call(cli, &format!("{init} --ca-certificate answer.pem"));
+    assert!(matches!(said.code, 0 | 4), "{}", said.all());
+    site
+}
+
+/// nord has two nodes, and gets a new key. west keeps its key, and has missed new coordinators. sued
+/// stays off.
+#[test]
+#[ignore = "long: make e2e WHAT=long"]
+fn expired_cas_below_an_authority_are_replaced() {
+    let cli = &with_shifted_clock();
+    let ([nord, _, west], [at_nord, at_sued, at_west]) =
+        three_voters_of(cli, site_below_an_authority);
+    let renew = |site: &str, more: &str| {
+        call(cli, &format!("keys rotate ca renew --data-dir {site}/data -o json{more}"))
+    };
+    assert!(renew("nord", "").expect(1).all().contains("ca prepare"), "the CA is still valid");
+
+    let mut second = new_site(cli, "second");
+    second.name = "nord".to_owned();
+    second.configure(cli, RAFT).unwrap();
+    let add = "--context anna node add nord --ca-dir nord/data --data-dir second/data";
+    call(cli, &format!("{add} --address {}", second.peer_address())).expect(0);
+    let at_second = second.serve(cli).unwrap();
+    second.add_context(cli, "second", "anna").unwrap();
+    cli.until(&["--context", "second", "get", "users"], |said| said.code == 0);
+
+    drop(at_west);
+    cli.new_key("coordinator", "c2").unwrap();
+    nord.add_context(cli, "two", "c2").unwrap();
+    let keys = "--coordinator c1.pub --coordinator c2.pub";
+    call(cli, &format!("--context one coordinator set {keys} --threshold 2 --yes")).expect(0);
+    // No command shows that the voters have signed the roster.
+    std::thread::sleep(Duration::from_secs(3));
+    drop((at_nord, at_sued, at_second));
+
+    shift(cli, 40);
+    let mut refused = nord.serve(cli).unwrap();
+    assert!(!refused.wait(WAIT_TIMEOUT).unwrap().success());
+    assert!(refused.log_tail().contains("keys rotate ca renew"), "{}", refused.log_tail());
+
+    renew("nord", " --request next.csr").expect(8);
+    let mut replace = "--context one federation replace-root --yes".to_owned();
+    let pins = [("nord", "next.csr"), ("west", "west.csr")].map(|(site, request)| {
+        certify(cli, request, 400);
+        renew(site, " --certificate answer.pem").expect(8);
+
+        // The step can be repeated.
+        let said = renew(site, " --certificate answer.pem").expect(8).json();
+        let [file, pin] = ["file", "pin"].map(|field| said[field].as_str().unwrap().to_owned());
+        replace += &format!(" {file} --fingerprint {pin}");
+        pin
+    });
+    shell(cli, "cp -p nord/data/keys/ca* second/data/keys");
+    let _running = [&nord, &second, &west].map(|site| site.serve(cli).unwrap());
+    cli.until(&["--context", "anna", "status"], |said| said.err.contains("replace-root"));
+
+    call(cli, &replace).expect(8);
+    call(cli, "--context two approve directive-1-replace-root.json --yes").expect(0);
+    for (context, pin) in [("anna", &pins[0]), ("second", &pins[0]), ("west", &pins[1])] {
+        submit(cli, "--context one submit directive-1-replace-root.json --wait 1s");
+        call(cli, &format!("context add {context} --replace --pin {pin}")).expect(0);
+    }
+
+    until_written(cli, "replaced");
+    for context in ["second", "west"] {
+        cli.until(&["--context", context, "get", "users"], |said| said.out.contains("replaced"));
+    }
+    let list = ["--context", "anna", "get", "directives", "-o", "json"];
+    cli.until(&list, |said| said.out.contains("replaceRoots"));
+    assert!(call(cli, "--context anna status").expect(3).out.contains("ca renew"), "sued is next");
 }
 
 #[test]

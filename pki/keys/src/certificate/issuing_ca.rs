@@ -113,6 +113,11 @@ impl IssuingCa {
         &self.certificate
     }
 
+    #[must_use]
+    pub fn has_expired(&self, now: OffsetDateTime) -> bool {
+        self.certificate().info().is_ok_and(|info| info.not_after < now)
+    }
+
     /// Returns its key, which also signs revocation lists and the proof of an admission.
     #[must_use]
     pub fn signer(&self) -> &Arc<dyn Signer> {

@@ -128,7 +128,8 @@ impl SiteKeys {
         let revoked = revoked::read(&revoked::path_in(&self.dir))?;
         let mut signed = 0;
         let mut failed = None;
-        for ca in self.cas() {
+        // A former CA that has expired cannot sign, and its certificates are invalid anyway.
+        for ca in self.cas().filter(|ca| ca.id() == self.ca.id() || !ca.has_expired(now)) {
             match self.renew_list(ca, &revoked, now) {
                 Ok(true) => signed += 1,
                 Ok(false) => {}

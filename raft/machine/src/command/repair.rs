@@ -4,12 +4,12 @@
 use verbund_identity::certificate::is_issued_by;
 use verbund_identity::directive::MAX_DIRECTIVE;
 use verbund_identity::{
-    CaCertificate, Directive, DirectiveError, SignatureVerifier, key_id, sha256,
+    CaCertificate, Directive, DirectiveError, SignatureVerifier, authority_binding, key_id, sha256,
 };
 use verbund_model::Algorithm;
 use verbund_model::resource::{
-    DataCopy, Der, Exception, Handover, Millis, NewRoot, NodeAbsence, Repair, SignIn,
-    SignedDirective, Site,
+    AuthorityPhase, DataCopy, Der, Exception, Handover, Millis, NewRoot, NodeAbsence, Repair,
+    SignIn, SignedDirective, Site, Voucher,
 };
 
 use crate::command_context::CommandContext;
@@ -37,8 +37,74 @@ fn marks(root: &CaCertificate) -> [Mark; 2] {
 }
 
 impl State {
-    /// Returns a member with `new` as its only anchor. Returns `None` unless one of its roots has
-    /// signed `new` and had expired at `issued`. Name and key must not belong to another site.
+    /// Returns true if `new` may replace a site's `anchors`. They must have expired at `issued`, and
+    /// one of them must have signed it. Name and key must not belong to another site.
+    ///
+    /// The anchors may come from a roster, and belong to a site that this state does not know yet.
+    #[must_use]
+    pub fn accepts_new_root<'a>(
+        &self,
+        new: &NewRoot,
+        anchors: impl IntoIterator<Item = &'a Vec<u8>>,
+        issued: Millis,
+        verifier: &dyn SignatureVerifier,
+    ) -> bool {
+        let Some(root) = read(&new.certificate) else { return false };
+        let (id, site) = (key_id(&root.key), self.site(&new.site).map(|site| &site.value));
+        let has_expired = |one: &CaCertificate| one.not_after < (issued / 1000).cast_signed();
+        let is_tainted = |one: &CaCertificate| {
+            let mut cas = site.iter().flat_map(|site| &site.authorities);
+            cas.any(|ca| ca.key == one.key && ca.phase == AuthorityPhase::Tainted)
+        };
+
+        let is_fit =
+            root.key.algorithm() == Algorithm::P384 && !has_expired(&root) && !is_tainted(&root);
+        let is_foreign =
+            |mark: &Mark| self.tables.marks.get(mark).is_some_and(|of| of.0 != new.site);
+        let is_barred = self.is_excluded_key(&id)
+            || site.is_some_and(|site| !site.standing.is_member() || site.retired.contains(&id))
+            || marks(&root).iter().any(is_foreign);
+
+        let former = anchors.into_iter().filter_map(|der| CaCertificate::from_der(der).ok());
+        let (expired, valid): (Vec<_>, Vec<_>) = former.partition(has_expired);
+        // A valid anchor is only replaced through the log.
+        let drops_valid = valid.iter().any(|old| old.key != root.key);
+
+        is_fit
+            && !is_barred
+            && !drops_valid
+            && expired
+                .iter()
+                .any(|old| !is_tainted(old) && self.has_signed(old, new, &root, verifier))
+    }
+
+    /// Returns true if both `old` and its successor `root` have signed `new`. A root is followed by a
+    /// root, and a CA below an authority's PKI by such a CA.
+    fn has_signed(
+        &self,
+        old: &CaCertificate,
+        new: &NewRoot,
+        root: &CaCertificate,
+        verifier: &dyn SignatureVerifier,
+    ) -> bool {
+        match &new.voucher {
+            Voucher::Root { link } => read(link).is_some_and(|linked| {
+                [old, root, &linked].iter().all(|one| one.path_len != Some(0))
+                    && (&linked.key, &linked.subject) == (&root.key, &root.subject)
+                    && is_issued_by(&new.certificate.0, root, verifier)
+                    && is_issued_by(&link.0, old, verifier)
+            }),
+            Voucher::Authority { endorsement, proof } => {
+                let binding =
+                    authority_binding(&self.federation().value.id, &new.site, &new.certificate);
+                [(old, endorsement), (root, proof)].iter().all(|(ca, signature)| {
+                    ca.path_len == Some(0) && verifier.verify(&ca.key, &binding, &signature.0)
+                })
+            }
+        }
+    }
+
+    /// Returns a member with `new` as its only anchor, if [`Self::accepts_new_root`] allows that.
     #[must_use]
     pub fn with_new_root(
         &self,
@@ -46,35 +112,20 @@ impl State {
         issued: Millis,
         verifier: &dyn SignatureVerifier,
     ) -> Option<Site> {
-        let site = &self.site(&new.site).filter(|site| site.value.standing.is_member())?.value;
-        let (root, link) = (read(&new.certificate)?, read(&new.link)?);
-        let (id, former) = (key_id(&root.key), || site.anchors.iter().filter_map(read));
-        let has_expired = |one: &CaCertificate| one.not_after < (issued / 1000).cast_signed();
-
-        let is_root = root.key.algorithm() == Algorithm::P384
-            && root.path_len != Some(0)
-            && !has_expired(&root)
-            && is_issued_by(&new.certificate.0, &root, verifier);
-        let is_linked = (&link.key, &link.subject) == (&root.key, &root.subject)
-            && link.path_len != Some(0)
-            && former().any(|old| {
-                old.path_len != Some(0)
-                    && has_expired(&old)
-                    && is_issued_by(&new.link.0, &old, verifier)
-            });
-        // A valid anchor is only replaced through the log.
-        let drops_valid = former().any(|old| old.key != root.key && !has_expired(&old));
-        let is_foreign = |mark| self.tables.marks.get(mark).is_some_and(|of| of.0 != site.name);
-        let marks = marks(&root);
-        let is_taken =
-            self.is_excluded_key(&id) || site.retired.contains(&id) || marks.iter().any(is_foreign);
-        if !is_root || !is_linked || drops_valid || is_taken {
+        let (site, root) = (&self.site(&new.site)?.value, read(&new.certificate)?);
+        if !self.accepts_new_root(new, site.anchors.iter().map(|der| &der.0), issued, verifier) {
             return None;
         }
 
         let mut next =
             Site { anchors: vec![new.certificate.clone()], succession: None, ..site.clone() };
-        next.retired.extend(former().map(|old| key_id(&old.key)).filter(|old| *old != id));
+        let former = site.anchors.iter().filter_map(read).filter(|old| old.key != root.key);
+        next.retired.extend(former.map(|old| key_id(&old.key)));
+
+        if matches!(new.voucher, Voucher::Authority { .. }) {
+            next.issuing_key = root.key;
+            next.authorities.clear();
+        }
         Some(next)
     }
 }

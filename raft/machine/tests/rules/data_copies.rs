@@ -247,6 +247,19 @@ fn move_without_the_last_files_ends_in_place() {
 }
 
 #[test]
+fn handover_keeps_its_length_when_the_time_is_set_back() {
+    let mut scene = Scene::following(with_files());
+    let right = crate::repairs::jump(&mut scene.scenario.federation, 1);
+    scene.measure(5_000, |_| ());
+    scene.act(drill());
+    scene.stop_application();
+    assert!(scene.data().handover.unwrap().ends > right + 100 * RPO, "control");
+
+    crate::repairs::set_back(&mut scene.scenario.federation, right);
+    assert_eq!(scene.data().handover.unwrap().ends, right + RPO);
+}
+
+#[test]
 fn move_also_ends_at_a_cluster_that_takes_no_new_copies() {
     let mut scene = Scene::following(with_files());
     let old = scene.primary.clone();

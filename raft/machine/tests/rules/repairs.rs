@@ -2,11 +2,13 @@
 
 use verbund_identity::{Directive, authority_binding};
 use verbund_model::resource::{
-    Action, AuthorityStep, Der, DirectiveAction, Millis, NewRoot, NodeAbsence, Repair,
-    SignedDirective, Voucher,
+    Action, AuthorityStep, Der, DirectiveAction, ExceptionSubject, Millis, NewRoot, NodeAbsence,
+    Repair, SignedDirective, Voucher,
 };
 use verbund_model::{Accepted, Command, NodeId, Outcome, Refusal, WrittenResource};
 
+use crate::data_copies::with_files;
+use crate::databases::Scene;
 use crate::exclusions::{directive, exclude, signed_by, site_order};
 use crate::federation::Federation;
 use crate::scenario::{Scenario, restored, unreachable};
@@ -14,7 +16,7 @@ use crate::support::build::{Ca, START, ca_params, entry, name, signed};
 
 const DAY: Millis = 24 * 60 * 60 * 1000;
 /// The roots of the tests end in 2040.
-const AFTER_ROOTS: Millis = START + 15 * 365 * DAY;
+pub const AFTER_ROOTS: Millis = START + 15 * 365 * DAY;
 
 fn scenario() -> Scenario {
     let mut scenario = Scenario::new();
@@ -101,6 +103,33 @@ fn absence_and_proof_do_not_last_until_the_wrong_date() {
 }
 
 #[test]
+fn ended_exception_stays_ended() {
+    let f = &mut Scene::copying(with_files()).scenario.federation;
+    let until = f.clock + 60 * DAY;
+    for exception in ["ended", "running"] {
+        let request = Command::RequestException {
+            name: name(exception),
+            rule: "georedundancy".to_owned(),
+            subject: ExceptionSubject::Workload(name("w")),
+            reason: "im Bau".to_owned(),
+            until,
+        };
+        f.act(&f.ada(), request);
+        for coordinator in [f.coordinator(0), f.coordinator(1)] {
+            f.act(&coordinator, Command::ApproveException { name: name(exception) });
+        }
+    }
+
+    let right = jump(f, 30);
+    let end = Command::EndException { name: name("ended"), reason: "fertig".to_owned() };
+    f.act(&f.coordinator(0), end);
+    set_back(f, right);
+
+    let ends = ["ended", "running"].map(|one| f.state.exception(&name(one)).unwrap().value.until);
+    assert_eq!(ends, [right, until]);
+}
+
+#[test]
 fn leader_cannot_stretch_a_directive() {
     let f = &mut scenario().federation;
     let right = jump(f, 30);
@@ -152,16 +181,24 @@ fn new_root(f: &mut Federation, site: &str, by: &str) -> (Ca, NewRoot) {
     let link = former.issue(params.clone(), signer.clone()).der;
 
     let root = Ca::own(params, signer);
-    let new = NewRoot { site: name(site), certificate: root.der.clone(), link };
+    let new = NewRoot {
+        site: name(site),
+        certificate: root.der.clone(),
+        voucher: Voucher::Root { link },
+    };
     (root, new)
 }
 
-/// Records a directive for a new root. Returns true if that is the site's only anchor afterwards.
 fn replaces(f: &mut Federation, site: &str, by: &str) -> bool {
-    let (root, new) = new_root(f, site, by);
-    let directive = draft(f, Repair::ReplaceRoots { roots: vec![new] });
+    let new = new_root(f, site, by).1;
+    becomes_anchor(f, new)
+}
+
+/// Records a directive for a new anchor. Returns true if that is the site's only one afterwards.
+pub fn becomes_anchor(f: &mut Federation, new: NewRoot) -> bool {
+    let directive = draft(f, Repair::ReplaceRoots { roots: vec![new.clone()] });
     record(f, &directive, directive.issued);
-    f.state.site(&name(site)).unwrap().value.anchors == [root.der]
+    f.state.site(&new.site).unwrap().value.anchors == [new.certificate]
 }
 
 #[test]
@@ -198,8 +235,8 @@ fn new_anchor_does_not_wait_for_a_lost_site() {
         let f = &mut scenario.federation;
         f.switch_on(format);
 
-        let (root, NewRoot { site, certificate, link }) = new_root(f, "nord", "nord");
-        let action = Action::ReplaceAnchor { site, certificate, voucher: Voucher::Root { link } };
+        let (root, NewRoot { site, certificate, voucher }) = new_root(f, "nord", "nord");
+        let action = Action::ReplaceAnchor { site, certificate, voucher };
         let proposed = f.act(&f.coordinator(0), Command::Propose { action });
         let Accepted::Waiting { subject, .. } = proposed else { panic!("{proposed:?}") };
         f.act(&f.coordinator(1), Command::Approve { subject });

@@ -6,11 +6,12 @@ use std::collections::BTreeSet;
 
 use verbund_identity::{authority_binding, key_id};
 use verbund_model::resource::{
-    Action, AdmissionRequest, AuthorityStep, Der, Site, Succession, UserRole, Voucher,
+    Action, AdmissionRequest, AuthorityStep, Der, NewRoot, Site, Succession, UserRole, Voucher,
 };
 use verbund_model::{Accepted, Command, KeyId, NodeId, Outcome, Refusal, SiteName};
 
 use crate::federation::Federation;
+use crate::repairs::{AFTER_ROOTS, becomes_anchor};
 use crate::support::build::{Ca, ca_params, name, proofs, signed};
 use crate::support::keys::Signer;
 
@@ -402,4 +403,51 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
         "the old anchor must be removed with its CA"
     );
     assert_eq!(site.issuing_key, next.signer.key);
+}
+
+/// Returns a successor for the CA of `site`, with the signatures of the old and the new key.
+fn successor(f: &Federation, site: &str, next: &Ca, signers: [&Signer; 2]) -> NewRoot {
+    let binding = authority_binding(&f.state.federation().value.id, &name(site), &next.der);
+    let [endorsement, proof] = signers.map(|signer| Der(signer.sign(&binding)));
+    let voucher = Voucher::Authority { endorsement, proof };
+    NewRoot { site: name(site), certificate: next.der.clone(), voucher }
+}
+
+#[test]
+fn only_the_expired_ca_of_an_authoritys_pki_names_its_successor() {
+    let mut r = Replacing::new();
+    let old = below_an_authority(&mut r).0.signer;
+    let f = &mut r.federation;
+    f.switch_all_on();
+
+    let (new, thief, root) = (f.ring.p384(), f.ring.p384(), f.founders.root.signer.clone());
+    let replaces = |f: &mut Federation, site, path_len, signers: [&Signer; 2]| {
+        let next = Ca::own(ca_params("issuing west 2", Some(path_len), 2050), new.clone());
+        let next = successor(f, site, &next, signers);
+        becomes_anchor(f, next)
+    };
+    assert!(!replaces(f, "west", 0, [&old, &new]), "the CA is still valid");
+
+    f.wait_until(AFTER_ROOTS);
+    assert!(!replaces(f, "west", 0, [&new, &new]), "the site has not agreed");
+    assert!(!replaces(f, "west", 0, [&old, &thief]), "the site lacks the new key");
+    assert!(!replaces(f, "west", 1, [&old, &new]), "the successor could issue CAs");
+    assert!(!replaces(f, "nord", 0, [&root, &new]), "the site has a root");
+    assert!(replaces(f, "west", 0, [&old, &new]));
+
+    let west = r.site_named("west");
+    assert_eq!((west.issuing_key, west.retired), (new.key, [old.id].into()));
+}
+
+#[test]
+fn expired_ca_can_keep_its_key() {
+    let mut r = Replacing::new();
+    let key = below_an_authority(&mut r).0.signer;
+    r.federation.switch_all_on();
+    r.federation.wait_until(AFTER_ROOTS);
+
+    let next = Ca::own(ca_params("issuing west", Some(0), 2050), key.clone());
+    let next = successor(&r.federation, "west", &next, [&key, &key]);
+    assert!(becomes_anchor(&mut r.federation, next));
+    assert!(r.site_named("west").retired.is_empty());
 }

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Der, Millis};
+use super::{Der, Millis, Voucher};
 use crate::id::SiteName;
 
 /// A step that lets a majority of voters write again, without a recovery.
@@ -25,16 +25,16 @@ pub enum Repair {
     WaiveWait {},
 }
 
-/// The successor of a site's expired root.
+/// The successor of a site's expired trust anchor: its root, or its CA below an authority's PKI.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewRoot {
     /// Name of the site.
     pub site: SiteName,
-    /// Certificate of the new root.
+    /// Certificate of the new anchor.
     pub certificate: Der,
-    /// Certificate with the name and key of the new root, issued by the expired root.
-    pub link: Der,
+    /// Confirmation by the expired anchor.
+    pub voucher: Voucher,
 }
 
 impl Repair {

@@ -70,26 +70,30 @@ impl DirectiveStore {
         verifier: &dyn SignatureVerifier,
     ) {
         for (repair, issued) in self.pending_repairs(state) {
-            let roots = repair.roots().iter();
-            for site in roots.filter_map(|new| state.with_new_root(new, issued, verifier)) {
+            for new in repair.roots() {
                 let federation = state.federation().value.name.clone();
-                let name = TrustDomain { site: site.name, federation };
-                if let Some(domain) = bundle.domains.get_mut(&name) {
-                    domain.anchors = site.anchors.into_iter().map(|anchor| anchor.0).collect();
+                let name = TrustDomain { site: new.site.clone(), federation };
+                if let Some(domain) = bundle.domains.get_mut(&name)
+                    && state.accepts_new_root(new, &domain.anchors, issued, verifier)
+                {
+                    domain.anchors = vec![new.certificate.0.clone()];
                     domain.leaving.clear();
                 }
             }
         }
     }
 
-    /// Returns the repairs that the log can still record, each with its time of issue.
+    /// Returns the repairs that the log can still record, in order, each with its time of issue.
     fn pending_repairs(&self, state: &State) -> Vec<(Repair, Millis)> {
         let (directives, set) = (self.directives(), state.federation().value.coordinators.version);
         let pending = directives.held.iter().filter(|(hash, held)| {
             state.directive(hash).is_none() && held.directive.coordinator_set_version >= set
         });
+        let mut pending: Vec<_> = pending.collect();
+        pending.sort_by_key(|(_, held)| held.directive.number);
 
         pending
+            .into_iter()
             .filter_map(|(_, held)| {
                 Some((held.directive.order.repair()?.clone(), held.directive.issued))
             })

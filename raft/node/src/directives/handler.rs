@@ -11,7 +11,7 @@ use verbund_identity::receipt::MAX_RECEIPT;
 use verbund_identity::{Receipt, SignatureVerifier as _, SignedReceipt};
 use verbund_machine::format::REPAIRS;
 use verbund_model::resource::{
-    Federation, Millis, NodeStanding, RecordedDirective, Recovery, Repair, SignedDirective,
+    Federation, Millis, NewRoot, NodeStanding, RecordedDirective, Recovery, Repair, SignedDirective,
 };
 use verbund_model::{Hash, NodeId, SiteName, phrase};
 
@@ -73,6 +73,9 @@ impl DirectiveHandler {
     /// Accepts a directive: verifies it, sends it to the peers, closes the connections that it
     /// forbids, writes it to disk, and signs a receipt. When this returns, the directive is in
     /// effect here, even after a restart.
+    ///
+    /// If only a roster proves it, it is neither written nor confirmed until the state knows its
+    /// coordinators. So a forged roster has no effect beyond this process.
     pub(crate) async fn take(
         self: &Arc<Self>,
         from: Option<NodeId>,
@@ -88,15 +91,21 @@ impl DirectiveHandler {
         }
 
         let state = self.local.published.state();
-        let is_repair = Directive::from_payload(&signed.payload.0)
-            .is_ok_and(|directive| directive.order.repair().is_some());
-        let (newest, format) = self.rules_for_repairs();
-        let federation = if is_repair { newest } else { state.federation().value.clone() };
-        let directive = match Directive::verify(&signed, &federation, &*self.local.verifier) {
-            Ok(directive) => directive,
+        let (federation, roster) = (state.federation().value.clone(), self.transport.roster());
+        let verifier = &*self.local.verifier;
+        let (directive, is_by_roster) = match Directive::verify(&signed, &federation, verifier) {
+            Ok(directive) => (directive, false),
+            Err(DirectiveError::WrongSet { .. }) if self.directive_store.is_in_effect(&hash) => {
+                return Ok(AcceptedDirective { hash, is_new: false });
+            }
             Err(DirectiveError::WrongSet { found, current }) if found > current => {
-                self.directive_store.put_aside(from, signed);
-                return Err(NotTaken::Ahead { found, known: current });
+                let proven =
+                    roster.as_ref().and_then(|one| one.verify(&signed, &federation, verifier));
+                let Some(directive) = proven else {
+                    self.directive_store.put_aside(from, signed);
+                    return Err(NotTaken::Ahead { found, known: current });
+                };
+                (directive, true)
             }
             Err(error) => {
                 let refused = NotTaken::Invalid(error);
@@ -110,7 +119,8 @@ impl DirectiveHandler {
         if self.directive_store.is_full() {
             return Err(NotTaken::Full { most: MAX_DIRECTIVES });
         }
-        if is_repair && format < REPAIRS {
+        let format = state.format().max(roster.map_or(0, |proven| proven.roster.format));
+        if directive.order.repair().is_some() && format < REPAIRS {
             // Nodes of earlier releases could not read it. A peer may know of a later format.
             if from.is_some() {
                 self.directive_store.put_aside(from, signed);
@@ -122,6 +132,15 @@ impl DirectiveHandler {
         if from.is_none() && state.directive(&hash).is_none() {
             self.check_roots(&directive).map_err(NotTaken::Unfit)?;
         }
+
+        if is_by_roster {
+            let (number, is_new) =
+                (directive.number, self.hold(from, directive, signed, federation));
+            let closed = self.enforce();
+            tracing::warn!(directive = %hash, number, closed,
+                "directive of newer coordinators in effect at this node; confirming it when the log arrives");
+            return Ok(AcceptedDirective { hash, is_new });
+        }
         if self.survives(&directive) {
             return self.survive(hash, directive, signed, federation).await;
         }
@@ -131,25 +150,18 @@ impl DirectiveHandler {
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
     }
 
-    /// Returns the federation and the log format against which repairs are checked. A node that
-    /// needs a repair cannot get newer ones from the log. Voters alone cannot name coordinators.
-    fn rules_for_repairs(&self) -> (Federation, u32) {
-        let state = self.local.published.state();
-        let mut federation = state.federation().value.clone();
-        let Some(proven) = self.transport.roster() else { return (federation, state.format()) };
-
-        if proven.sites_agree {
-            federation.coordinators.clone_from(&proven.roster.coordinators);
-        }
-        (federation, state.format().max(proven.roster.format))
-    }
-
     /// Fails if a directive has new roots, and none of them counts.
     fn check_roots(&self, directive: &Directive) -> Result<(), DirectiveError> {
         let state = self.local.published.state();
         let roots = directive.order.repair().map(Repair::roots).unwrap_or_default();
-        let counts =
-            |new| state.with_new_root(new, directive.issued, &*self.local.verifier).is_some();
+        let (bundle, verifier) = (self.transport.trust.bundle(), &*self.local.verifier);
+        let counts = |new: &NewRoot| {
+            // A roster may have brought newer anchors than the state has.
+            let trusted = bundle.domains.iter().filter(|(name, _)| name.site == new.site);
+            let anchors = trusted.flat_map(|(_, domain)| &domain.anchors);
+            state.accepts_new_root(new, anchors, directive.issued, verifier)
+                || state.with_new_root(new, directive.issued, verifier).is_some()
+        };
 
         match roots.first() {
             Some(first) if !roots.iter().any(counts) => {
@@ -166,7 +178,7 @@ impl DirectiveHandler {
     async fn catch_up(self: &Arc<Self>) {
         let state = self.local.published.state();
         let lacks = |one: &&RecordedDirective| {
-            !self.directive_store.holds(&one.hash) && one.order.recovery().is_none()
+            !self.directive_store.has_kept(&one.hash) && one.order.recovery().is_none()
         };
         // A recovery is part of the entry that founded its generation.
         let lacking: Vec<RecordedDirective> =
@@ -205,19 +217,7 @@ impl DirectiveHandler {
         signed: SignedDirective,
         federation: Federation,
     ) -> Result<AcceptedDirective, NotTaken> {
-        let (number, told, heard) = (directive.number, signed.clone(), self.local.clock.now());
-        let confirms_clock = matches!(directive.order.repair(), Some(Repair::SetTime { .. }))
-            && is_recent(&directive, heard);
-        let is_new = self.directive_store.hold(directive, signed, federation, heard);
-        if is_new && confirms_clock {
-            self.local.peer_clocks.confirm(heard);
-        }
-
-        // The peer that sent the directive also sends it to all others, unless the directive
-        // excludes that peer.
-        if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
-            self.gossip.tell(told);
-        }
+        let (number, is_new) = (directive.number, self.hold(from, directive, signed, federation));
 
         let directive_handler = self.clone();
         let kept =
@@ -231,6 +231,30 @@ impl DirectiveHandler {
         kept.map_err(|error| NotTaken::Disk { why: error.to_string() })?;
         self.answer().await;
         Ok(AcceptedDirective { hash, is_new })
+    }
+
+    /// Holds a directive in memory, and informs the peers. Returns false if it was already held.
+    fn hold(
+        &self,
+        from: Option<NodeId>,
+        directive: Directive,
+        signed: SignedDirective,
+        federation: Federation,
+    ) -> bool {
+        let (told, heard) = (signed.clone(), self.local.clock.now());
+        let confirms_clock = matches!(directive.order.repair(), Some(Repair::SetTime { .. }))
+            && is_recent(&directive, heard);
+        let is_new = self.directive_store.hold(directive, signed, federation, heard);
+        if is_new && confirms_clock {
+            self.local.peer_clocks.confirm(heard);
+        }
+
+        // The peer that sent the directive also sends it to all others, unless the directive
+        // excludes that peer.
+        if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
+            self.gossip.tell(told);
+        }
+        is_new
     }
 
     /// Returns true if this node is the survivor of a recovery that ends its own generation.
@@ -575,15 +599,15 @@ impl DirectiveHandler {
     /// receipts to disk. Runs until it is cancelled.
     pub(crate) async fn keep_up(self: Arc<Self>) {
         let mut changed = self.directive_store.subscribe();
-        let mut version = (0, 0, 0);
+        let (mut version, mut roster) = ((0, 0), None);
 
         loop {
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;
-            let own = self.local.published.state().federation().value.coordinators.version;
-            let (newest, format) = self.rules_for_repairs();
-            let current = (own, newest.coordinators.version, format);
-            if current != version {
-                version = current;
+            let (state, proven) = (self.local.published.state(), self.transport.roster());
+            let current = (state.federation().value.coordinators.version, state.format());
+            let is_other = proven.as_ref().map(Arc::as_ptr) != roster.as_ref().map(Arc::as_ptr);
+            if current != version || is_other {
+                (version, roster) = (current, proven);
                 for (from, signed) in self.directive_store.take_aside() {
                     if let Err(error) = self.take(from, signed).await {
                         tracing::info!(%error,

@@ -4,17 +4,19 @@
 //! It accepts a newer roster from any source if a majority of the voters that it knows has signed
 //! it. That roster names the voters who may sign the next one.
 //!
-//! A roster only serves connections, repairs and the wait for directives, until the state has caught
+//! A roster only serves connections, directives and the wait for them, until the state has caught
 //! up. It lifts no exclusion, and signatures of excluded nodes do not count.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use verbund_identity::envelope::pae;
-use verbund_identity::{SignatureVerifier, TrustDomain};
+use verbund_identity::{Directive, SignatureVerifier, TrustDomain};
 use verbund_machine::State;
-use verbund_model::resource::{Action, Address, CoordinatorSet, CryptoProfile, Der};
-use verbund_model::{FederationId, KeyId, NodeId, PublicKey, SiteName};
+use verbund_model::resource::{
+    Action, Address, CoordinatorSet, CryptoProfile, Der, Federation, SignedDirective,
+};
+use verbund_model::{FederationId, Hash, KeyId, NodeId, PublicKey, SiteName};
 use verbund_tls::{Bundle, Route};
 
 use super::missed_members::last_change;
@@ -38,8 +40,10 @@ pub(crate) struct Roster {
     nodes: BTreeMap<NodeId, ListedNode>,
     sites: BTreeMap<SiteName, ListedSite>,
     pub(super) profile: CryptoProfile,
-    /// With the log format, they let a node accept a repair.
-    pub(crate) coordinators: CoordinatorSet,
+    /// With the log format, they let a node accept a repair, and the directives before it.
+    coordinators: CoordinatorSet,
+    /// The recorded directives of former coordinators.
+    directives: BTreeSet<Hash>,
     pub(crate) format: u32,
 }
 
@@ -122,6 +126,10 @@ impl Roster {
         let federation = &state.federation().value;
         let voters =
             [state.membership().0.configs.last(), state.voter_target(state.applied().index)];
+        let recorded = state.directives().map(|held| &held.value);
+        let former =
+            recorded.filter(|one| one.coordinator_set_version < federation.coordinators.version);
+
         Self {
             federation: federation.id,
             generation: federation.generation,
@@ -131,6 +139,7 @@ impl Roster {
             sites,
             profile: state.crypto_profile(),
             coordinators: federation.coordinators.clone(),
+            directives: former.map(|one| one.hash).collect(),
             format: state.format(),
         }
     }
@@ -165,6 +174,24 @@ pub(crate) struct ProvenRoster {
 impl ProvenRoster {
     pub(crate) fn of(state: &State) -> Self {
         Self { roster: Roster::of(state), signers: BTreeMap::new(), sites_agree: true }
+    }
+
+    /// Returns an exclusion or a repair that the roster lists, or that its coordinators have signed.
+    /// The sites must agree, because voters alone must not name coordinators.
+    pub(crate) fn verify(
+        &self,
+        signed: &SignedDirective,
+        known: &Federation,
+        verifier: &dyn SignatureVerifier,
+    ) -> Option<Directive> {
+        let directive = if self.roster.directives.contains(&Directive::hash_of(signed)) {
+            Directive::from_payload(&signed.payload.0)
+        } else {
+            let coordinators = self.roster.coordinators.clone();
+            Directive::verify(signed, &Federation { coordinators, ..known.clone() }, verifier)
+        };
+
+        directive.ok().filter(|directive| self.sites_agree && directive.order.recovery().is_none())
     }
 
     /// Adds the listed sites, nodes and addresses. Replaces the anchors of known sites only if the

@@ -7,11 +7,11 @@ use verbund_identity::Directive;
 use verbund_identity::directive::to_file;
 use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::resource::{Action, Der, DirectiveAction, Repair, SignedDirective};
-use verbund_model::{Algorithm, Command, Hash, Outcome, Refusal};
-use verbund_node::{Clock as _, NotTaken};
+use verbund_model::{Algorithm, Command, Hash, NodeId, Outcome, Refusal};
+use verbund_node::{Clock as _, NotTaken, SignedRoster};
 
 use crate::directives::{exclusion, sign};
-use crate::kit::{Cluster, until};
+use crate::kit::{Author, Cluster, until};
 use crate::life::entry_exists;
 
 const MONTH: i64 = 30 * 24 * 3_600_000;
@@ -22,6 +22,22 @@ async fn upgrade(cluster: &Cluster) {
         cluster.must(0, cluster.coordinator.envelope(propose)).await;
     }
     cluster.until_equal().await;
+}
+
+/// Replaces the only coordinator, and waits until three nodes have signed the roster.
+async fn replace_coordinator(cluster: &mut Cluster) {
+    let next = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
+    let action = Action::SetCoordinators { keys: vec![next.public_key().clone()], threshold: 1 };
+    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
+    cluster.coordinator = Author::new(cluster.federation, next, 1);
+    cluster.must(0, cluster.coordinator.envelope(Command::OpenSession {})).await;
+
+    let key = serde_json::to_string(cluster.coordinator.key.public_key()).unwrap();
+    until("three nodes have signed the new coordinators", || {
+        let rosters = cluster.node(0).rosters();
+        rosters.iter().any(|one| one.roster.contains(&key) && one.signatures.len() == 3)
+    })
+    .await;
 }
 
 /// Returns the file of a repair, issued by the first node's clock. It is the first directive, or
@@ -98,16 +114,7 @@ async fn voter_that_missed_format_and_coordinators_takes_the_waiver() {
     let stale = cluster.kill(2).await;
 
     upgrade(&cluster).await;
-    let next = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
-    let action = Action::SetCoordinators { keys: vec![next.public_key().clone()], threshold: 1 };
-    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
-    cluster.coordinator.key = next;
-    let key = serde_json::to_string(cluster.coordinator.key.public_key()).unwrap();
-    until("three nodes have signed the new coordinators", || {
-        let rosters = cluster.node(0).rosters();
-        rosters.iter().any(|one| one.roster.contains(&key) && one.signatures.len() == 3)
-    })
-    .await;
+    replace_coordinator(&mut cluster).await;
 
     cluster.kill(fourth).await;
     cluster.kill(1).await;
@@ -137,4 +144,80 @@ async fn directive_lets_a_bare_majority_pass_an_uncommitted_entry() {
     let repair = Repair::SetTime { log_time: leader.log_time().await };
     leader.take_directive(&file(&cluster, repair, None)).await.unwrap();
     until("the entry is committed", || leader.read_stale().0.time() == stamp).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn voter_that_missed_an_exclusion_by_unknown_coordinators_takes_the_waiver() {
+    let mut cluster = Cluster::of(3).await;
+    let fourth = cluster.admit().await;
+    cluster.admit_only(None).await;
+    upgrade(&cluster).await;
+    cluster.node(2).shutdown().await.unwrap();
+    let stale = cluster.kill(2).await;
+
+    // Neither its state nor the last roster has the coordinator who signs.
+    replace_coordinator(&mut cluster).await;
+    let directive = exclusion(&cluster, 4);
+    let missed = Directive::hash_of(&directive);
+    cluster.node(0).take_directive(&to_file(&directive)).await.unwrap();
+    cluster.must(0, cluster.coordinator.envelope(Command::RecordDirective { directive })).await;
+    replace_coordinator(&mut cluster).await;
+
+    cluster.kill(fourth).await;
+    cluster.kill(1).await;
+    cluster.revive(2, stale).await;
+    assert!(!cluster.node(2).heard_directives(Duration::from_secs(7)).await, "control");
+    let excluded = || cluster.running(2).trust.bundle().excluded_sites;
+    until("it enforces the exclusion", || excluded().contains(&cluster.sites[4].domain.site)).await;
+
+    let waiver = file(&cluster, Repair::WaiveWait {}, Some(missed));
+    cluster.node(0).take_directive(&waiver).await.unwrap();
+    cluster.must(2, cluster.entry("waived")).await;
+    until("it confirms both directives", || {
+        let receipts = cluster.node(2).directives().into_iter().flat_map(|held| held.receipts);
+        receipts.filter(|one| one.receipt.node == cluster.running(2).id).count() == 2
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn invented_coordinators_need_most_sites_and_end_with_the_process() {
+    // Three sites that never start leave the founder as the only voter.
+    let mut cluster = Cluster::of(1).await;
+    let victim = cluster.admit().await;
+    for _ in 0..3 {
+        cluster.admit_only(None).await;
+    }
+    cluster.until_equal().await;
+    until("there is a roster", || !cluster.node(0).rosters().is_empty()).await;
+
+    let invented = SoftwareKey::generate(Algorithm::P384).unwrap();
+    let genuine = cluster.node(0).rosters().pop().unwrap();
+    let mut roster: serde_json::Value = serde_json::from_str(&genuine.roster).unwrap();
+    roster["index"] = u64::MAX.into();
+    roster["coordinators"]["version"] = 9.into();
+    roster["coordinators"]["keys"] = serde_json::json!([invented.public_key()]);
+
+    let directive = Directive::from_payload(&exclusion(&cluster, 4).payload.0).unwrap();
+    let payload = Der(Directive { coordinator_set_version: 9, ..directive }.to_payload());
+    let mut signed = SignedDirective { payload, signatures: vec![] };
+    sign(&mut signed, &invented);
+    cluster.kill(0).await;
+
+    let mut forged = SignedRoster { roster: roster.to_string(), signatures: [].into() };
+    for (site, most_agree) in [(0, false), (2, true)] {
+        let signature = cluster.sites[site].node_key.sign(&forged.message()).unwrap();
+        forged.signatures.insert(NodeId(site as u64 + 1), Der(signature));
+        until("the node takes the roster", || cluster.node(victim).take_roster(&forged)).await;
+
+        let taken = cluster.node(victim).take_directive(&to_file(&signed)).await;
+        assert_eq!(taken.is_ok(), most_agree, "{taken:?}");
+    }
+    assert!(cluster.node(victim).directives()[0].receipts.is_empty());
+
+    let disk = cluster.kill(victim).await;
+    cluster.revive(victim, disk).await;
+    assert!(cluster.node(victim).directives().is_empty());
 }

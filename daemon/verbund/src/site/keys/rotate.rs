@@ -12,9 +12,9 @@ use verbund_model::resource::{AuthorityPhase, AuthorityStep};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_site::keys::ca::{
-    CaOptions, CaRequest, NextCa, Phase, Rotation, renew, renew_node, sign as sign_ca,
+    CaOptions, CaRequest, NextCa, Phase, Renewal, Rotation, renew, renew_node, sign as sign_ca,
 };
-use verbund_site::local_site::own_site;
+use verbund_site::local_site::{LocalSite, own_site};
 use verbund_texts::t;
 use verbund_view::Table;
 
@@ -126,13 +126,7 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     let (named, options) = (key.as_ref(), CaOptions { certificate, request, custody });
 
     if step == CaStep::Renew {
-        let local = site.local()?;
-        return match renew(&local, &options, &app.passphrases(), &mut say)? {
-            Some(request) => {
-                ask(app, &request, |path, key| t!("keys-renew-request", path = path, key = key))
-            }
-            None => node(&local.keys()),
-        };
+        return renew_ca(app, &site.local()?, &options);
     }
 
     let client = app.client()?;
@@ -183,6 +177,22 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
     let exit = app.change(&client, rotation.change(step)).await?;
     say(&next);
     Ok(exit)
+}
+
+fn renew_ca(app: &App, local: &LocalSite, options: &CaOptions) -> Result<Exit, Failure> {
+    match renew(local, options, &app.passphrases(), &mut say)? {
+        Renewal::Done => node(&local.keys()),
+        Renewal::AskRoot(request) => {
+            ask(app, &request, |path, key| t!("keys-renew-request", path = path, key = key))
+        }
+        Renewal::AskPki(request) => {
+            ask(app, &request, |path, _| t!("ca-expired-request", path = path))
+        }
+        Renewal::Anchor(next) => {
+            say(&t!("ca-expired-next"));
+            super::root::tell_prepared(app, &next)
+        }
+    }
 }
 
 /// Returns the name of a step on the command line.

@@ -61,6 +61,20 @@ fn gap_is_downtime_for_an_exclusive_workload() {
 }
 
 #[test]
+fn gap_ends_at_the_time_that_is_set_back() {
+    let mut market = active(8, EXCLUSIVE);
+    lose_quorum(&mut market, 6 * HOUR);
+
+    let f = &mut market.scenario.federation;
+    let right = crate::repairs::jump(f, 30);
+    // This gap lies wholly in the wrong time.
+    crate::repairs::jump(f, 1);
+    crate::repairs::set_back(f, right);
+
+    assert_eq!(missing(&april_after(market)), (0, 6 * HOUR));
+}
+
+#[test]
 fn gap_does_not_hide_an_outage() {
     let mut market = active(7, PARALLEL);
     market.report(CopyPhase::Failed { reason: "crash".to_owned() });
