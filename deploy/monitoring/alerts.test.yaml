@@ -113,3 +113,12 @@ tests:
   - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
     eval_time: 5m
     exp_samples: [{labels: '{alertname="VerbundNoAgentWorks", cluster="nord-1"}', value: 1}]
+- name: an agent's reports keep failing, and another's failed once
+  interval: 1m
+  input_series:
+  - {series: 'verbund_agent_failed_reports_total{instance="a"}', values: '0+1x20'}
+  - {series: 'verbund_agent_failed_reports_total{instance="b"}', values: '0 1x19'}
+  promql_expr_test:
+  - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+    eval_time: 12m
+    exp_samples: [{labels: '{alertname="VerbundAgentCannotReport", instance="a"}', value: 1}]

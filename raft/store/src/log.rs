@@ -85,6 +85,7 @@ impl LogStore {
             unsaved: None,
             queue: Vec::new(),
             next_sequence: 1,
+            is_busy: false,
             closing: false,
         };
 
@@ -227,6 +228,13 @@ impl LogStore {
         }
         self.0.enqueue(view, Operation::Purge { upto }, None);
         Ok(())
+    }
+
+    /// Returns true if [`Self::flush`] would have nothing to write. Does not wait.
+    pub fn is_flushed(&self) -> bool {
+        let is_idle = self.0.usable().is_ok_and(|view| !view.is_busy && view.unsaved.is_none());
+        // The writer also becomes idle after a write that has just failed.
+        is_idle && self.0.fatal.check().is_ok()
     }
 
     /// Waits until all queued writes are durable.

@@ -1,12 +1,22 @@
 //! Checkpoints: equal heads from a majority of active sites, stored beside the audit archive.
 
 use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
 
 use verbund_identity::SignedHead;
 use verbund_model::SiteName;
 
 use super::HeadTracker;
 use crate::local::proto;
+
+/// The number of sites from which quiet periods get fewer checkpoints.
+const MANY_SITES: u32 = 10;
+
+/// Returns the least time between a checkpoint and that of a quiet period. Each has a head of every
+/// site and stays for ever, so they would otherwise outgrow the log of a large federation.
+fn distance(quiet: Duration, sites: u32) -> Duration {
+    if sites < MANY_SITES { Duration::ZERO } else { quiet.saturating_mul(sites) }
+}
 
 impl HeadTracker {
     /// Stores each checkpoint that is due, if a majority of active sites signed the same head.
@@ -19,7 +29,8 @@ impl HeadTracker {
                 Ok(()) => {
                     self.local.counters.checkpoints.add(1);
                     let mut known_heads = self.known_heads();
-                    known_heads.last_checkpoint = known_heads.last_checkpoint.max(Some(index));
+                    known_heads.last_checkpoint =
+                        known_heads.last_checkpoint.max(Some((index, Instant::now())));
                 }
                 Err(error) => {
                     tracing::error!(index, %error, "cannot write a checkpoint of the audit log; retrying")
@@ -31,12 +42,18 @@ impl HeadTracker {
     /// Returns the indexes that should get a checkpoint: the last multiples, and the last entry
     /// before a quiet period.
     fn due(&self) -> BTreeSet<u64> {
+        let state = self.local.published.state();
+        let sites = state.sites().filter(|site| site.value.standing.is_member()).count();
+        let distance = distance(self.settings.quiet, sites as u32);
+
         let known_heads = self.known_heads();
-        let (newest, since) = known_heads.newest;
-        let quiet = (since.elapsed() >= self.settings.quiet).then_some(newest);
-        let last = known_heads.last_checkpoint;
+        let ((newest, since), (last, written)) =
+            (known_heads.newest, known_heads.last_checkpoint.unzip());
+        let is_due = since.elapsed() >= self.settings.quiet
+            && written.is_none_or(|at| at.elapsed() >= distance);
+
         self.multiples(newest)
-            .chain(quiet)
+            .chain(is_due.then_some(newest))
             .filter(|index| *index > 0 && Some(*index) > last)
             .collect()
     }
@@ -73,5 +90,23 @@ impl HeadTracker {
         }
         let all: BTreeSet<&SiteName> = active.values().collect();
         (sites.len() * 2 > all.len()).then_some(heads)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn small_federation_checkpoints_each_quiet_period() {
+        assert_eq!(distance(MINUTE, 9), Duration::ZERO);
+    }
+
+    #[test]
+    fn stored_heads_do_not_grow_with_the_sites() {
+        let heads_a_day = |sites| u64::from(sites) * 86_400 / distance(MINUTE, sites).as_secs();
+        assert_eq!([10, 50, 200].map(heads_a_day), [1_440; 3]);
     }
 }

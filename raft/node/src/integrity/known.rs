@@ -69,7 +69,8 @@ pub(super) struct KnownHeads {
     pub(super) newest: (u64, Instant),
     /// The index that this node had applied at each of its last exchanges.
     applied: VecDeque<(Instant, u64)>,
-    pub(super) last_checkpoint: Option<u64>,
+    /// Its index, and when it was written.
+    pub(super) last_checkpoint: Option<(u64, Instant)>,
     pub(super) active_sites: ActiveSites,
 }
 

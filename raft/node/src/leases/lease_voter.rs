@@ -176,6 +176,10 @@ impl LeaseVoter {
     /// power failure, the voter would have forgotten a newer agent process and would grant the
     /// lease to the old one.
     async fn make_log_durable(&self) -> bool {
+        if self.log.is_flushed() {
+            return true;
+        }
+
         let log = self.log.clone();
         let flushed = tokio::task::spawn_blocking(move || log.flush()).await;
         flushed.is_ok_and(|flushed| flushed.is_ok())

@@ -41,6 +41,8 @@ pub(super) struct View {
     pub(super) unsaved: Option<LogId>,
     pub(super) queue: Vec<Queued>,
     pub(super) next_sequence: u64,
+    /// True from the first queued operation until the writer has finished the last one.
+    pub(super) is_busy: bool,
     pub(super) closing: bool,
 }
 
@@ -68,6 +70,7 @@ impl Shared {
     ) {
         let sequence = view.next_sequence;
         view.next_sequence += 1;
+        view.is_busy = true;
         view.queue.push(Queued { sequence, operation, done, committed: None });
         drop(view);
         self.work.notify_one();

@@ -117,6 +117,7 @@ fn run(shared: &Shared, mut appender: Appender) {
 fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
     let mut view = shared.view();
     while view.queue.is_empty() && !view.closing {
+        view.is_busy = false;
         view = shared.work.wait(view).unwrap_or_else(PoisonError::into_inner);
     }
     if view.queue.is_empty() && (view.unsaved.is_none() || shared.fatal.check().is_err()) {

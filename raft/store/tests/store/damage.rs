@@ -29,6 +29,7 @@ fn failed_sync_stops_the_whole_store() {
         store.log().append(records(1, 4..5), Box::new(|_| panic!("must not be called")))
     ));
     assert!(poisoned(store.log().flush()));
+    assert!(!store.log().is_flushed());
     assert!(poisoned(store.log().save_committed(id(1, 1))));
     assert!(poisoned(store.log().truncate_after(Some(0))));
     assert!(poisoned(store.log().purge(id(1, 0))));

@@ -124,6 +124,23 @@ fn acknowledged_records_survive_a_kill() {
 }
 
 #[test]
+fn log_is_flushed_only_without_unwritten_changes() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create(dir.path());
+    assert!(store.log().is_flushed());
+
+    let gate = block_writer(&store);
+    assert!(!store.log().is_flushed(), "the queue is empty, but the writer is not done");
+    gate.send(()).unwrap();
+    while !store.log().is_flushed() {
+        std::thread::yield_now();
+    }
+
+    store.log().save_committed(id(1, 0)).unwrap();
+    assert!(!store.log().is_flushed());
+}
+
+#[test]
 fn completely_truncated_log_reopens() {
     let dir = tempfile::tempdir().unwrap();
     let options = || StoreOptions { segment_bytes: 2048, ..StoreOptions::default() };

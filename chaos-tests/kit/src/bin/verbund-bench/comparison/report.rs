@@ -54,9 +54,7 @@ pub fn print(results: &Results) -> Vec<Row> {
 /// Returns the goal for a number of clients.
 fn goal(part: Part, clients: usize) -> Option<Goal> {
     match part {
-        // A single client waits for one round trip and one signature after the other.
-        Part::Single if clients < 16 => Some(Goal::RatioAtLeast(0.9)),
-        Part::Single => Some(Goal::RatioAtLeast(1.0)),
+        Part::Single => Some(Goal::RatioAtLeast(1.25)),
         Part::Batched if clients >= 16 => Some(Goal::RatioAtLeast(2.0)),
         Part::Read => Some(Goal::RatioAtLeast(2.0)),
         Part::Batched | Part::Idle => None,
@@ -287,8 +285,8 @@ mod tests {
 
     #[test]
     fn goals_depend_on_the_number_of_clients() {
-        assert_eq!(goal(Part::Single, 1), Some(Goal::RatioAtLeast(0.9)));
-        assert_eq!(goal(Part::Single, 16), Some(Goal::RatioAtLeast(1.0)));
+        assert_eq!(goal(Part::Single, 1), Some(Goal::RatioAtLeast(1.25)));
+        assert_eq!(goal(Part::Single, 16), Some(Goal::RatioAtLeast(1.25)));
         assert_eq!(goal(Part::Batched, 1), None);
         assert_eq!(goal(Part::Batched, 16), Some(Goal::RatioAtLeast(2.0)));
         assert_eq!(goal(Part::Read, 16), Some(Goal::RatioAtLeast(2.0)));
