@@ -24,14 +24,18 @@ impl<S: Sync> FromRequestParts<S> for KnownFormat {
 }
 
 impl KnownFormat {
-    pub fn covers(self, resource: &Resource) -> bool {
+    pub fn has_repairs(self) -> bool {
         self.0 >= Some(REPAIRS)
+    }
+
+    pub fn covers(self, resource: &Resource) -> bool {
+        self.has_repairs()
             || resource.kind != Kind::Directive
             || resource.spec["order"].get("repair").is_none()
     }
 
     pub fn filter(self, mut directives: Vec<DirectiveView>) -> Vec<DirectiveView> {
-        directives.retain(|view| self.0 >= Some(REPAIRS) || view.order.repair().is_none());
+        directives.retain(|view| self.has_repairs() || view.order.repair().is_none());
         directives
     }
 }

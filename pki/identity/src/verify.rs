@@ -37,6 +37,12 @@ pub trait SignatureVerifier: Send + Sync {
     fn verify_envelope(&self, key: &PublicKey, envelope: &Envelope) -> bool {
         envelope.signed().is_some_and(|signed| self.verify(key, &signed.message, signed.signature))
     }
+
+    /// Returns the SHA-256 of the joined parts. Replicas hash each entry several times, so the
+    /// daemon brings a faster implementation.
+    fn sha256(&self, parts: &[&[u8]]) -> Hash {
+        Hash(parts.iter().fold(Sha256::new(), Sha256::chain_update).finalize().into())
+    }
 }
 
 /// Returns true if the bytes are `r ‖ s` of the right length, with `s` at most half the group's

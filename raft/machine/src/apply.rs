@@ -45,11 +45,11 @@ impl State {
     ) -> Applied {
         let next = self.progress.time;
         match entry {
-            LogEntry::Blank => self.close(at, next, RecordedEntry::Blank, None),
+            LogEntry::Blank => self.close(at, next, RecordedEntry::Blank, None, verifier),
             LogEntry::Membership { membership, basis } => {
                 self.set_membership(at, membership.clone());
                 let entry = RecordedEntry::Membership { membership: membership.clone(), basis };
-                self.close(at, next, entry, None)
+                self.close(at, next, entry, None, verifier)
             }
             LogEntry::Founding { membership, directive } => {
                 self.found(at, membership, directive, verifier)
@@ -96,12 +96,15 @@ impl State {
                     events,
                     unknown_format,
                     alarm,
-                    ..self.close(at, now, entry, Some(outcome))
+                    ..self.close(at, now, entry, Some(outcome), verifier)
                 }
             }
             Err(refusal) => {
                 let alarm = Alarm::of(at, &refusal);
-                Applied { alarm, ..self.close(at, now, entry, Some(Outcome::Refused(refusal))) }
+                Applied {
+                    alarm,
+                    ..self.close(at, now, entry, Some(Outcome::Refused(refusal)), verifier)
+                }
             }
         }
     }
@@ -136,6 +139,7 @@ impl State {
         time: Millis,
         entry: RecordedEntry,
         outcome: Option<Outcome>,
+        verifier: &dyn SignatureVerifier,
     ) -> Applied {
         let record = AuditRecord {
             at,
@@ -143,7 +147,7 @@ impl State {
             entry,
             outcome: outcome.as_ref().map(|outcome| self.to_keep(outcome)),
         };
-        self.progress.chain = record.chain(&self.progress.chain);
+        self.progress.chain = record.chain_with(&self.progress.chain, verifier);
         self.progress.applied = at;
         self.progress.time = time;
         self.progress.entries = self.progress.entries.saturating_add(1);

@@ -61,7 +61,8 @@ impl State {
         }
 
         let owner = registered.owner.clone();
-        Ok(Authenticated { payload: envelope.payload_hash(), key: envelope.key, owner, statement })
+        let payload = verifier.sha256(&[&envelope.payload]);
+        Ok(Authenticated { payload, key: envelope.key, owner, statement })
     }
 
     /// Fails if a statement has sealed parts, or names another key than its envelope. A leader must

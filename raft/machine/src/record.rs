@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use verbund_identity::{PureVerifier, SignatureVerifier};
 use verbund_model::resource::{Millis, SignedDirective};
 use verbund_model::{Hash, Outcome};
 
@@ -100,45 +101,35 @@ impl AuditRecord {
     /// for their kind and their length.
     #[must_use]
     pub fn chain(&self, previous: &Hash) -> Hash {
-        let mut hasher = Sha256::new();
-        hasher.update(previous.0);
-        for number in [self.at.term, self.at.node, self.at.index, self.time] {
-            hasher.update(number.to_be_bytes());
-        }
+        self.chain_with(previous, &PureVerifier)
+    }
 
-        match &self.entry {
-            RecordedEntry::Blank => part(&mut hasher, 0, &[]),
-            RecordedEntry::Membership { membership, basis } => {
-                // Writing plain structures to a growing vector cannot fail.
-                part(
-                    &mut hasher,
-                    1,
-                    &postcard::to_stdvec(&(membership, basis)).unwrap_or_default(),
-                );
-            }
-            RecordedEntry::Command(bytes) => part(&mut hasher, 2, bytes),
+    pub(crate) fn chain_with(&self, previous: &Hash, verifier: &dyn SignatureVerifier) -> Hash {
+        let numbers = [self.at.term, self.at.node, self.at.index, self.time].map(u64::to_be_bytes);
+        let (kind, entry): (u8, &[u8]) = match &self.entry {
+            RecordedEntry::Blank => (0, &[]),
+            RecordedEntry::Membership { membership, basis } => (1, &encode(&(membership, basis))),
+            RecordedEntry::Command(bytes) => (2, bytes),
             RecordedEntry::Founding { membership, directive } => {
-                // Writing plain structures to a growing vector cannot fail.
-                part(
-                    &mut hasher,
-                    3,
-                    &postcard::to_stdvec(&(membership, directive)).unwrap_or_default(),
-                );
+                (3, &encode(&(membership, directive)))
             }
-        }
+        };
+        let outcome = self.outcome.as_ref().map(encode).unwrap_or_default();
 
-        match &self.outcome {
-            None => part(&mut hasher, 0, &[]),
-            Some(outcome) => {
-                part(&mut hasher, 1, &postcard::to_stdvec(outcome).unwrap_or_default())
-            }
-        }
-        Hash(hasher.finalize().into())
+        verifier.sha256(&[
+            &previous.0,
+            numbers.as_flattened(),
+            &[kind],
+            &(entry.len() as u64).to_be_bytes(),
+            entry,
+            &[self.outcome.is_some().into()],
+            &(outcome.len() as u64).to_be_bytes(),
+            &outcome,
+        ])
     }
 }
 
-fn part(hasher: &mut Sha256, kind: u8, bytes: &[u8]) {
-    hasher.update([kind]);
-    hasher.update((bytes.len() as u64).to_be_bytes());
-    hasher.update(bytes);
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    // Writing plain structures to a growing vector cannot fail.
+    postcard::to_stdvec(value).unwrap_or_default()
 }

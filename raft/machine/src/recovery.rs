@@ -257,7 +257,7 @@ impl State {
                 let alarm = Some(Alarm::UnauthorisedEntry { at, reason: refusal.clone() });
                 return Applied {
                     alarm,
-                    ..self.close(at, now, entry, Some(Outcome::Refused(refusal)))
+                    ..self.close(at, now, entry, Some(Outcome::Refused(refusal)), verifier)
                 };
             }
         };
@@ -271,7 +271,7 @@ impl State {
 
         let outcome = Outcome::Accepted(Accepted::Admitted { node });
         let alarm = forked.map(|number| Alarm::ForkedDirectives { at, number });
-        Applied { events, alarm, ..self.close(at, now, entry, Some(outcome)) }
+        Applied { events, alarm, ..self.close(at, now, entry, Some(outcome), verifier) }
     }
 
     /// Returns the epoch from which a workload without a placement continues, unless it starts with

@@ -12,6 +12,7 @@ use verbund_model::{FederationId, Hash, KeyId, NodeId, SiteName};
 use verbund_store::{StoreFailure, Tables};
 use verbund_tls::Bundle;
 
+mod provisional;
 mod repairs;
 mod rows;
 
@@ -66,6 +67,8 @@ struct DirectiveState {
     /// Set until the directive is on disk: the federation against which the signatures were
     /// verified.
     unkept: Option<Federation>,
+    /// True while only a roster proves it. See [`provisional`].
+    is_provisional: bool,
 }
 
 impl DirectiveState {
@@ -76,7 +79,17 @@ impl DirectiveState {
         unkept: Option<Federation>,
     ) -> Self {
         let (receipts, passed_on) = (BTreeMap::new(), BTreeSet::new());
-        Self { directive, signed, heard, receipts, in_effect: false, lines: 0, passed_on, unkept }
+        Self {
+            directive,
+            signed,
+            heard,
+            receipts,
+            in_effect: false,
+            lines: 0,
+            passed_on,
+            unkept,
+            is_provisional: false,
+        }
     }
 }
 
@@ -94,6 +107,11 @@ impl Directives {
     fn hold(&mut self, hash: Hash, state: DirectiveState) {
         self.distrust.add(&state.directive.order);
         self.held.insert(hash, state);
+    }
+
+    /// Returns the directives that the state's coordinators have signed.
+    fn verified(&self) -> impl Iterator<Item = (&Hash, &DirectiveState)> {
+        self.held.iter().filter(|(_, state)| !state.is_provisional)
     }
 
     /// Returns the directives that are on disk. Other nodes may rely only on these.
@@ -192,7 +210,7 @@ impl DirectiveStore {
     }
 
     pub(crate) fn is_full(&self) -> bool {
-        self.directives().held.len() >= MAX_DIRECTIVES
+        self.directives().verified().count() >= MAX_DIRECTIVES
     }
 
     /// Holds a verified directive, which distrusts the excluded members from now on. After a
@@ -207,11 +225,7 @@ impl DirectiveStore {
     ) -> bool {
         let hash = Directive::hash_of(&signed);
         let mut directives = self.directives();
-        if let Some(held) = directives.held.get_mut(&hash) {
-            // So far, only a roster may have proven it. The disk needs a proof that lasts.
-            if held.unkept.is_some() {
-                (held.signed, held.unkept) = (signed, Some(federation));
-            }
+        if directives.held.get(&hash).is_some_and(|held| !held.is_provisional) {
             return false;
         }
         directives.hold(hash, DirectiveState::new(directive, signed, heard, Some(federation)));
@@ -390,7 +404,7 @@ impl DirectiveStore {
     pub(crate) fn directives_beyond(&self, known: &BTreeSet<Hash>) -> Vec<SignedDirective> {
         let directives = self.directives();
         let mut beyond: Vec<_> =
-            directives.held.iter().filter(|(hash, _)| !known.contains(*hash)).collect();
+            directives.verified().filter(|(hash, _)| !known.contains(*hash)).collect();
         beyond.sort_by_key(|(_, state)| state.directive.number);
         beyond.into_iter().map(|(_, state)| state.signed.clone()).collect()
     }
@@ -429,7 +443,10 @@ impl DirectiveStore {
         let directives = self.directives();
         for state in directives.held.values().filter(|state| !Self::is_about(&state.directive, own))
         {
-            bundle.refused_keys.extend(state.directive.order.keys());
+            // A bundle never forgets a refused key.
+            if !state.is_provisional {
+                bundle.refused_keys.extend(state.directive.order.keys());
+            }
             bundle
                 .excluded_sites
                 .extend(state.directive.order.sites().into_iter().map(|out| out.site));
@@ -455,9 +472,11 @@ impl DirectiveStore {
         proven.collect()
     }
 
-    /// Returns the signed bytes of a directive.
+    /// Returns the signed bytes of a directive, unless it is provisional.
     pub(crate) fn signed(&self, hash: &Hash) -> Option<SignedDirective> {
-        self.directives().held.get(hash).map(|state| state.signed.clone())
+        let directives = self.directives();
+        let verified = directives.held.get(hash).filter(|state| !state.is_provisional);
+        verified.map(|state| state.signed.clone())
     }
 
     pub(crate) fn directive(&self, hash: &Hash) -> Option<Directive> {

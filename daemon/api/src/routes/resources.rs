@@ -248,7 +248,8 @@ pub async fn list<F: Federation>(
     let reading = service.read_for(&caller, asked.consistency).await?;
     let state = &reading.view.state;
     // At one index, a request always has the same answer, so the index is a strong tag.
-    let tag = etag(state.index());
+    let variant = if kind == Kind::Directive && known.has_repairs() { "-repairs" } else { "" };
+    let tag = etag(format_args!("{}{variant}", state.index()));
     if crate::conditional::is_known(&headers, &tag) {
         return Ok(tagged(&headers, tag, reading.headers(), ()));
     }

@@ -173,7 +173,7 @@ fn replace_expired(
 ) -> Result<Renewal, Failure> {
     let (directory, now) = (local.keys(), OffsetDateTime::now_utc());
     let source = passphrases.of_site(local.config.as_ref(), tell);
-    let unlocking = Unlocking::to_add(source, &directory, None)?;
+    let unlocking = Unlocking::to_add(source, &directory, options.custody.clone())?;
     let access = unlocking.access();
     let mut keys = SiteKeys::open(&directory, unlocking.access())?;
 
@@ -204,7 +204,11 @@ fn replace_expired(
 
     let certificate = Der(certificate.der().to_vec());
     let binding = authority_binding(&federation, &site, &certificate);
-    let expired = keys.cas().find(|ca| ca.has_expired(now)).unwrap_or(keys.ca());
+    // In a second run, the new CA is the active one already.
+    let rank = |ca: &&IssuingCa| {
+        (ca.id() == keys.ca().id(), ca.certificate().info().ok().map(|info| info.not_after))
+    };
+    let expired = keys.cas().filter(|ca| ca.has_expired(now)).max_by_key(rank).unwrap_or(keys.ca());
     let voucher = Voucher::Authority {
         endorsement: Der(expired.signer().sign(&binding)?),
         proof: Der(new.key.unlock(&access)?.sign(&binding)?),

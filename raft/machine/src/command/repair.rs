@@ -52,13 +52,17 @@ impl State {
         let Some(root) = read(&new.certificate) else { return false };
         let (id, site) = (key_id(&root.key), self.site(&new.site).map(|site| &site.value));
         let has_expired = |one: &CaCertificate| one.not_after < (issued / 1000).cast_signed();
-        let is_tainted = |one: &CaCertificate| {
+        let phase = |one: &CaCertificate| {
             let mut cas = site.iter().flat_map(|site| &site.authorities);
-            cas.any(|ca| ca.key == one.key && ca.phase == AuthorityPhase::Tainted)
+            cas.find(|ca| ca.key == one.key).map(|ca| ca.phase)
         };
+        // A prepared CA may have become the issuing one after this state.
+        let may_sign =
+            |one: &CaCertificate| matches!(phase(one), None | Some(AuthorityPhase::Prepared));
 
-        let is_fit =
-            root.key.algorithm() == Algorithm::P384 && !has_expired(&root) && !is_tainted(&root);
+        let is_fit = root.key.algorithm() == Algorithm::P384
+            && !has_expired(&root)
+            && phase(&root) != Some(AuthorityPhase::Tainted);
         let is_foreign =
             |mark: &Mark| self.tables.marks.get(mark).is_some_and(|of| of.0 != new.site);
         let is_barred = self.is_excluded_key(&id)
@@ -73,9 +77,7 @@ impl State {
         is_fit
             && !is_barred
             && !drops_valid
-            && expired
-                .iter()
-                .any(|old| !is_tainted(old) && self.has_signed(old, new, &root, verifier))
+            && expired.iter().any(|old| may_sign(old) && self.has_signed(old, new, &root, verifier))
     }
 
     /// Returns true if both `old` and its successor `root` have signed `new`. A root is followed by a
@@ -137,6 +139,8 @@ impl CommandContext<'_> {
             self.back_to = Some(issued);
         }
 
+        // A postdated directive must not make an anchor count as expired.
+        let issued = issued.min(self.now);
         for new in repair.roots() {
             let Some(site) = self.state.with_new_root(new, issued, self.verifier) else { continue };
             for mark in read(&new.certificate).iter().flat_map(marks) {

@@ -217,6 +217,17 @@ fn only_the_expired_root_of_a_member_names_a_successor() {
 }
 
 #[test]
+fn postdated_directive_replaces_no_root() {
+    let f = &mut scenario().federation;
+    let before = f.state.site(&name("nord")).unwrap().value.anchors.clone();
+
+    let roots = vec![new_root(f, "nord", "nord").1];
+    let directive = Directive { issued: AFTER_ROOTS, ..draft(f, Repair::ReplaceRoots { roots }) };
+    record(f, &directive, 0);
+    assert_eq!(f.state.site(&name("nord")).unwrap().value.anchors, before);
+}
+
+#[test]
 fn one_coordinator_cannot_replace_a_root() {
     let f = &mut scenario().federation;
     f.wait_until(AFTER_ROOTS);

@@ -84,6 +84,7 @@ impl DirectiveStore {
     }
 
     /// Returns the repairs that the log can still record, in order, each with its time of issue.
+    /// That is never after its arrival, so a postdated one cannot make an anchor expire.
     fn pending_repairs(&self, state: &State) -> Vec<(Repair, Millis)> {
         let (directives, set) = (self.directives(), state.federation().value.coordinators.version);
         let pending = directives.held.iter().filter(|(hash, held)| {
@@ -95,7 +96,10 @@ impl DirectiveStore {
         pending
             .into_iter()
             .filter_map(|(_, held)| {
-                Some((held.directive.order.repair()?.clone(), held.directive.issued))
+                Some((
+                    held.directive.order.repair()?.clone(),
+                    held.directive.issued.min(held.heard),
+                ))
             })
             .collect()
     }

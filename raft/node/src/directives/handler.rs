@@ -74,8 +74,7 @@ impl DirectiveHandler {
     /// forbids, writes it to disk, and signs a receipt. When this returns, the directive is in
     /// effect here, even after a restart.
     ///
-    /// If only a roster proves it, it is neither written nor confirmed until the state knows its
-    /// coordinators. So a forged roster has no effect beyond this process.
+    /// If only a roster proves it, it is provisional until the state knows its coordinators.
     pub(crate) async fn take(
         self: &Arc<Self>,
         from: Option<NodeId>,
@@ -95,9 +94,6 @@ impl DirectiveHandler {
         let verifier = &*self.local.verifier;
         let (directive, is_by_roster) = match Directive::verify(&signed, &federation, verifier) {
             Ok(directive) => (directive, false),
-            Err(DirectiveError::WrongSet { .. }) if self.directive_store.is_in_effect(&hash) => {
-                return Ok(AcceptedDirective { hash, is_new: false });
-            }
             Err(DirectiveError::WrongSet { found, current }) if found > current => {
                 let proven =
                     roster.as_ref().and_then(|one| one.verify(&signed, &federation, verifier));
@@ -129,17 +125,13 @@ impl DirectiveHandler {
             return Err(NotTaken::Unfit(DirectiveError::Rule { field: "order", reason }));
         }
         self.directive_store.check_repair(&directive, &state).map_err(NotTaken::Unfit)?;
-        if from.is_none() && state.directive(&hash).is_none() {
+        if from.is_none() && state.directive(&hash).is_none() && !self.directive_store.holds(&hash)
+        {
             self.check_roots(&directive).map_err(NotTaken::Unfit)?;
         }
 
         if is_by_roster {
-            let (number, is_new) =
-                (directive.number, self.hold(from, directive, signed, federation));
-            let closed = self.enforce();
-            tracing::warn!(directive = %hash, number, closed,
-                "directive of newer coordinators in effect at this node; confirming it when the log arrives");
-            return Ok(AcceptedDirective { hash, is_new });
+            return self.take_provisional(hash, directive, signed, federation);
         }
         if self.survives(&directive) {
             return self.survive(hash, directive, signed, federation).await;
@@ -150,17 +142,54 @@ impl DirectiveHandler {
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
     }
 
+    fn take_provisional(
+        &self,
+        hash: Hash,
+        directive: Directive,
+        signed: SignedDirective,
+        federation: Federation,
+    ) -> Result<AcceptedDirective, NotTaken> {
+        let heard = self.local.clock.now();
+        let is_new =
+            self.directive_store.hold_provisional(directive.clone(), signed, federation, heard);
+        if !self.directive_store.holds(&hash) {
+            return Err(NotTaken::Full { most: MAX_DIRECTIVES });
+        }
+
+        if is_new {
+            self.confirm_clock(&directive, heard);
+            let closed = self.enforce();
+            tracing::warn!(directive = %hash, number = directive.number, closed,
+                "directive of newer coordinators in effect at this node; confirming it when the log arrives");
+        }
+        Ok(AcceptedDirective { hash, is_new })
+    }
+
+    /// Checks the provisional directives again, and drops those that have lost their proof.
+    async fn review_provisional(self: &Arc<Self>) {
+        for signed in self.directive_store.provisional() {
+            let hash = Directive::hash_of(&signed);
+            if let Err(error) = self.take(None, signed).await {
+                tracing::warn!(directive = %hash, %error,
+                    "directive of newer coordinators no longer proven; dropping it");
+                self.directive_store.drop_provisional(&hash);
+                self.enforce();
+            }
+        }
+    }
+
     /// Fails if a directive has new roots, and none of them counts.
     fn check_roots(&self, directive: &Directive) -> Result<(), DirectiveError> {
         let state = self.local.published.state();
         let roots = directive.order.repair().map(Repair::roots).unwrap_or_default();
         let (bundle, verifier) = (self.transport.trust.bundle(), &*self.local.verifier);
+        let issued = directive.issued.min(self.local.clock.now());
         let counts = |new: &NewRoot| {
             // A roster may have brought newer anchors than the state has.
             let trusted = bundle.domains.iter().filter(|(name, _)| name.site == new.site);
             let anchors = trusted.flat_map(|(_, domain)| &domain.anchors);
-            state.accepts_new_root(new, anchors, directive.issued, verifier)
-                || state.with_new_root(new, directive.issued, verifier).is_some()
+            state.accepts_new_root(new, anchors, issued, verifier)
+                || state.with_new_root(new, issued, verifier).is_some()
         };
 
         match roots.first() {
@@ -217,7 +246,17 @@ impl DirectiveHandler {
         signed: SignedDirective,
         federation: Federation,
     ) -> Result<AcceptedDirective, NotTaken> {
-        let (number, is_new) = (directive.number, self.hold(from, directive, signed, federation));
+        let (number, told, heard) = (directive.number, signed.clone(), self.local.clock.now());
+        let is_new = self.directive_store.hold(directive.clone(), signed, federation, heard);
+        if is_new {
+            self.confirm_clock(&directive, heard);
+        }
+
+        // The peer that sent the directive also sends it to all others, unless the directive
+        // excludes that peer.
+        if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
+            self.gossip.tell(told);
+        }
 
         let directive_handler = self.clone();
         let kept =
@@ -233,28 +272,12 @@ impl DirectiveHandler {
         Ok(AcceptedDirective { hash, is_new })
     }
 
-    /// Holds a directive in memory, and informs the peers. Returns false if it was already held.
-    fn hold(
-        &self,
-        from: Option<NodeId>,
-        directive: Directive,
-        signed: SignedDirective,
-        federation: Federation,
-    ) -> bool {
-        let (told, heard) = (signed.clone(), self.local.clock.now());
-        let confirms_clock = matches!(directive.order.repair(), Some(Repair::SetTime { .. }))
-            && is_recent(&directive, heard);
-        let is_new = self.directive_store.hold(directive, signed, federation, heard);
-        if is_new && confirms_clock {
+    /// Accepts this node's clock, if a recent directive sets the time.
+    fn confirm_clock(&self, directive: &Directive, heard: Millis) {
+        let sets_time = matches!(directive.order.repair(), Some(Repair::SetTime { .. }));
+        if sets_time && is_recent(directive, heard) {
             self.local.peer_clocks.confirm(heard);
         }
-
-        // The peer that sent the directive also sends it to all others, unless the directive
-        // excludes that peer.
-        if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
-            self.gossip.tell(told);
-        }
-        is_new
     }
 
     /// Returns true if this node is the survivor of a recovery that ends its own generation.
@@ -617,6 +640,7 @@ impl DirectiveHandler {
             }
 
             self.catch_up().await;
+            self.review_provisional().await;
             self.conclude();
 
             // Directives that just arrived get their receipts from the task that accepted them.

@@ -75,6 +75,10 @@ fn fingerprint(key: &PublicKey, parts: &[&[u8]]) -> Hash {
         context.update(&(part.len() as u64).to_be_bytes());
         context.update(part);
     }
+    finish(context)
+}
+
+fn finish(context: Context) -> Hash {
     let mut hash = Hash([0; 32]);
     hash.0.copy_from_slice(context.finish().as_ref());
     hash
@@ -104,6 +108,12 @@ impl SignatureVerifier for CachedVerifier {
         let mut way = [proof.index.to_be_bytes(), proof.size.to_be_bytes()].concat();
         way.extend(proof.path.iter().flat_map(|sibling| sibling.0));
         self.remembered(fingerprint(key, &[signature, &way, &envelope.payload]), check)
+    }
+
+    fn sha256(&self, parts: &[&[u8]]) -> Hash {
+        let mut context = Context::new(&SHA256);
+        parts.iter().for_each(|part| context.update(part));
+        finish(context)
     }
 }
 
@@ -261,6 +271,13 @@ mod tests {
             verifier.verify_envelope(&key(1), &one) && verifier.verify_envelope(&key(1), &other)
         );
         assert_eq!(counters.signatures_checked.get(), 2, "an answer was used for another envelope");
+    }
+
+    #[test]
+    fn hash_equals_that_of_the_pure_crates() {
+        let verifier = CachedVerifier::new(Arc::new(Says(true)), Arc::default());
+        let parts: [&[u8]; 3] = [b"one", b"", &[7; 200]];
+        assert_eq!(verifier.sha256(&parts), verbund_identity::sha256(&parts.concat()));
     }
 
     #[test]

@@ -41,9 +41,7 @@ pub(crate) struct Roster {
     sites: BTreeMap<SiteName, ListedSite>,
     pub(super) profile: CryptoProfile,
     /// With the log format, they let a node accept a repair, and the directives before it.
-    coordinators: CoordinatorSet,
-    /// The recorded directives of former coordinators.
-    directives: BTreeSet<Hash>,
+    coordinators: Coordinators,
     pub(crate) format: u32,
 }
 
@@ -138,8 +136,10 @@ impl Roster {
             nodes,
             sites,
             profile: state.crypto_profile(),
-            coordinators: federation.coordinators.clone(),
-            directives: former.map(|one| one.hash).collect(),
+            coordinators: Coordinators {
+                current: federation.coordinators.clone(),
+                directives: former.map(|one| one.hash).collect(),
+            },
             format: state.format(),
         }
     }
@@ -160,6 +160,13 @@ impl Roster {
     }
 }
 
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Coordinators {
+    current: CoordinatorSet,
+    /// The recorded directives of former coordinators.
+    directives: BTreeSet<Hash>,
+}
+
 /// A roster that follows from this node's state, by a chain of signatures.
 #[derive(Clone, Debug)]
 pub(crate) struct ProvenRoster {
@@ -169,29 +176,37 @@ pub(crate) struct ProvenRoster {
     /// True if a majority of sites signed each step. Voters alone must not decide whose answers
     /// about directives suffice.
     pub(crate) sites_agree: bool,
+    /// Those of the last step on which the sites agree. Voters alone must not name coordinators.
+    coordinators: Coordinators,
 }
 
 impl ProvenRoster {
     pub(crate) fn of(state: &State) -> Self {
-        Self { roster: Roster::of(state), signers: BTreeMap::new(), sites_agree: true }
+        let roster = Roster::of(state);
+        let coordinators = roster.coordinators.clone();
+        Self { roster, signers: BTreeMap::new(), sites_agree: true, coordinators }
+    }
+
+    /// Returns a value that is greater for the roster that proves more.
+    pub(super) fn rank(&self) -> impl Ord + use<> {
+        (self.coordinators.current.version, self.roster.index, self.sites_agree)
     }
 
     /// Returns an exclusion or a repair that the roster lists, or that its coordinators have signed.
-    /// The sites must agree, because voters alone must not name coordinators.
     pub(crate) fn verify(
         &self,
         signed: &SignedDirective,
         known: &Federation,
         verifier: &dyn SignatureVerifier,
     ) -> Option<Directive> {
-        let directive = if self.roster.directives.contains(&Directive::hash_of(signed)) {
+        let directive = if self.coordinators.directives.contains(&Directive::hash_of(signed)) {
             Directive::from_payload(&signed.payload.0)
         } else {
-            let coordinators = self.roster.coordinators.clone();
+            let coordinators = self.coordinators.current.clone();
             Directive::verify(signed, &Federation { coordinators, ..known.clone() }, verifier)
         };
 
-        directive.ok().filter(|directive| self.sites_agree && directive.order.recovery().is_none())
+        directive.ok().filter(|directive| directive.order.recovery().is_none())
     }
 
     /// Adds the listed sites, nodes and addresses. Replaces the anchors of known sites only if the
@@ -259,6 +274,7 @@ impl ProvenRoster {
 
         let mut signers = self.signers.clone();
         signers.extend(signing.into_iter().map(|(node, site)| (node, site.clone())));
-        Some(Self { roster, signers, sites_agree })
+        let agreed = if sites_agree { &roster.coordinators } else { &self.coordinators };
+        Some(Self { coordinators: agreed.clone(), roster, signers, sites_agree })
     }
 }

@@ -318,7 +318,7 @@ impl Transport {
             known.follow(signed, &self.site, is_excluded, &*self.local.verifier)
         };
         let (own, held) = (ProvenRoster::of(&state), self.roster());
-        let rank = |proven: &ProvenRoster| (proven.roster.index, proven.sites_agree);
+        let rank = ProvenRoster::rank;
         let next = held.as_deref().into_iter().chain([&own]).filter_map(follow).max_by_key(rank);
         let Some(next) = next.filter(|next| Some(rank(next)) > held.as_deref().map(rank)) else {
             return false;

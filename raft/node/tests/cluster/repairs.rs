@@ -1,5 +1,6 @@
 //! Common jumps of the clocks, and the directives that end a stall.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -183,7 +184,31 @@ async fn voter_that_missed_an_exclusion_by_unknown_coordinators_takes_the_waiver
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
-async fn invented_coordinators_need_most_sites_and_end_with_the_process() {
+async fn new_coordinators_can_exclude_a_voter_that_signed_their_roster() {
+    let mut cluster = Cluster::of(3).await;
+    let fourth = cluster.admit().await;
+    upgrade(&cluster).await;
+    cluster.node(2).shutdown().await.unwrap();
+    let stale = cluster.kill(2).await;
+
+    replace_coordinator(&mut cluster).await;
+    let directive = exclusion(&cluster, 1);
+    cluster.kill(fourth).await;
+    cluster.kill(1).await;
+    cluster.node(0).take_directive(&to_file(&directive)).await.unwrap();
+
+    cluster.revive(2, stale).await;
+    let excluded = || cluster.running(2).trust.bundle().excluded_sites;
+    until("it enforces the exclusion", || excluded().contains(&cluster.sites[1].domain.site)).await;
+
+    let waiver = file(&cluster, Repair::WaiveWait {}, Some(Directive::hash_of(&directive)));
+    cluster.node(0).take_directive(&waiver).await.unwrap();
+    cluster.must(2, cluster.entry("waived")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn invented_coordinators_need_most_sites_and_end_with_a_forgers_exclusion() {
     // Three sites that never start leave the founder as the only voter.
     let mut cluster = Cluster::of(1).await;
     let victim = cluster.admit().await;
@@ -197,13 +222,14 @@ async fn invented_coordinators_need_most_sites_and_end_with_the_process() {
     let genuine = cluster.node(0).rosters().pop().unwrap();
     let mut roster: serde_json::Value = serde_json::from_str(&genuine.roster).unwrap();
     roster["index"] = u64::MAX.into();
-    roster["coordinators"]["version"] = 9.into();
-    roster["coordinators"]["keys"] = serde_json::json!([invented.public_key()]);
+    roster["coordinators"]["current"]["version"] = 9.into();
+    roster["coordinators"]["current"]["keys"] = serde_json::json!([invented.public_key()]);
 
     let directive = Directive::from_payload(&exclusion(&cluster, 4).payload.0).unwrap();
     let payload = Der(Directive { coordinator_set_version: 9, ..directive }.to_payload());
     let mut signed = SignedDirective { payload, signatures: vec![] };
     sign(&mut signed, &invented);
+    let of_forger = exclusion(&cluster, 2);
     cluster.kill(0).await;
 
     let mut forged = SignedRoster { roster: roster.to_string(), signatures: [].into() };
@@ -217,7 +243,14 @@ async fn invented_coordinators_need_most_sites_and_end_with_the_process() {
     }
     assert!(cluster.node(victim).directives()[0].receipts.is_empty());
 
+    let excluded = || cluster.running(victim).trust.bundle().excluded_sites;
+    let only = |site: usize| BTreeSet::from([cluster.sites[site].domain.site.clone()]);
+    assert_eq!(excluded(), only(4));
+
+    cluster.node(victim).take_directive(&to_file(&of_forger)).await.unwrap();
+    until("only the genuine exclusion is left", || excluded() == only(2)).await;
+
     let disk = cluster.kill(victim).await;
     cluster.revive(victim, disk).await;
-    assert!(cluster.node(victim).directives().is_empty());
+    assert_eq!(cluster.node(victim).directives().len(), 1);
 }

@@ -12,6 +12,8 @@ use verbund_kit::{Federation, Site, Usage, metrics, usage_of};
 use super::{Figures, KIB, MIB};
 
 const DAY: f64 = 86_400.0;
+/// The seconds between two entries of an idle leader. A shorter time says nothing about a day.
+pub const PERIOD: u64 = 300;
 
 /// Totals of one node since its start.
 pub struct Counters {
@@ -75,12 +77,13 @@ pub async fn measure(
         );
         figures.add(&format!("idle {kind}: memory"), using.resident as f64 / MIB, "MiB", None);
     }
-    for (name, growth, unit) in [
+    let growths = [
         ("entries", after.entries - before.entries, "a day"),
         ("log", (after.log_bytes - before.log_bytes) / KIB, "KiB a day"),
         ("archive on disk", (after.archive_bytes - before.archive_bytes) / KIB, "KiB a day"),
         ("signatures checked", after.signatures - before.signatures, "a day"),
-    ] {
+    ];
+    for (name, growth, unit) in growths.into_iter().filter(|_| seconds >= PERIOD) {
         figures.add(&format!("idle, extrapolated: {name}"), growth * DAY / took, unit, None);
     }
     figures.add("idle: elections", after.term - before.term, "", Some(Goal::Below(1.0)));

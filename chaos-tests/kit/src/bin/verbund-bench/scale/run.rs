@@ -19,6 +19,8 @@ use super::{Figures, KIB, MIB, workload};
 const BOUND: Duration = Duration::from_secs(600);
 /// Time for the agents' last reports, before the federation counts as idle.
 const LAST_REPORTS: Duration = Duration::from_secs(10);
+/// An agent repeats its first observation once, within this time.
+const AGENTS_START: Duration = Duration::from_secs(340);
 /// How often a reading command runs. The median counts.
 const REPEATS: usize = 3;
 /// The run ends if less memory than this is available, in KiB.
@@ -72,8 +74,12 @@ impl<'a> Run<'a> {
 
     pub async fn measure(&mut self, workloads: usize, kib: usize, idle: u64) -> Result<()> {
         self.workloads = workloads;
+        let are_quiet = Instant::now() + AGENTS_START;
         self.apply(kib).await?;
 
+        if idle >= idle::PERIOD {
+            tokio::time::sleep_until(are_quiet.into()).await;
+        }
         tokio::time::sleep(LAST_REPORTS).await;
         idle::measure(&mut self.federation, idle, self.figures).await?;
         self.command("status")?;
