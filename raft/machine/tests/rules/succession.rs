@@ -387,6 +387,15 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
     r.nodes[1] = sued;
     r.confirm(1, "west", next.signer.id);
 
+    let later = Ca::own(ca_params("issuing west 3", Some(0), 2050), thief.clone());
+    let later = successor(&r.federation, "west", &later, [&old.signer, &thief]);
+    let old_may_sign = |r: &Replacing| {
+        let anchors = r.site_named("west").anchors;
+        let former = anchors.iter().filter(|anchor| **anchor == old.der).map(|anchor| &anchor.0);
+        r.federation.state.accepts_new_root(&later, former, AFTER_ROOTS, &r.federation.verifier)
+    };
+    assert!(old_may_sign(&r));
+
     for step_of in [
         activate,
         AuthorityStep::Taint { key: old.signer.id },
@@ -394,6 +403,7 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
     ] {
         let outcome = step(&mut r, step_of);
         assert!(matches!(outcome, Outcome::Accepted(Accepted::Changed { .. })), "{outcome:?}");
+        assert!(!old_may_sign(&r), "a former CA must not name a successor");
     }
 
     let site = r.site_named("west");

@@ -221,7 +221,7 @@ async fn invented_coordinators_need_most_sites_and_end_with_a_forgers_exclusion(
     let invented = SoftwareKey::generate(Algorithm::P384).unwrap();
     let genuine = cluster.node(0).rosters().pop().unwrap();
     let mut roster: serde_json::Value = serde_json::from_str(&genuine.roster).unwrap();
-    roster["index"] = u64::MAX.into();
+    roster["index"] = (u64::MAX - 1).into();
     roster["coordinators"]["current"]["version"] = 9.into();
     roster["coordinators"]["current"]["keys"] = serde_json::json!([invented.public_key()]);
 
@@ -242,6 +242,14 @@ async fn invented_coordinators_need_most_sites_and_end_with_a_forgers_exclusion(
         assert_eq!(taken.is_ok(), most_agree, "{taken:?}");
     }
     assert!(cluster.node(victim).directives()[0].receipts.is_empty());
+
+    // A later roster that only the voter has signed does not change the coordinators.
+    roster["index"] = u64::MAX.into();
+    let mut later = SignedRoster { roster: roster.to_string(), signatures: [].into() };
+    let signature = cluster.sites[0].node_key.sign(&later.message()).unwrap();
+    later.signatures.insert(NodeId(1), Der(signature));
+    assert!(cluster.node(victim).take_roster(&later));
+    cluster.node(victim).take_directive(&to_file(&signed)).await.unwrap();
 
     let excluded = || cluster.running(victim).trust.bundle().excluded_sites;
     let only = |site: usize| BTreeSet::from([cluster.sites[site].domain.site.clone()]);
