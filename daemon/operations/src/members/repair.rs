@@ -2,12 +2,14 @@
 //! sign and submit them like any other.
 
 use verbund_client::failure::Failure;
-use verbund_client::{Client, now};
-use verbund_model::resource::{Der, DirectiveAction, Millis, Repair, SignedDirective};
+use verbund_client::{Client, from_resource, now};
+use verbund_model::resource::{Der, DirectiveAction, Federation, Millis, Repair, SignedDirective};
+use verbund_model::view::Kind;
 use verbund_texts::{age, listed, local, t};
 
 use super::directive::outlook::Outlook;
 use super::directive::signing::{Origin, Preview};
+use super::exclusion::check_signer;
 use super::recovery::{gather_from, next_directive};
 
 /// How far the clocks of coordinator and site may differ, in milliseconds.
@@ -20,7 +22,8 @@ pub struct Draft {
     pub threshold: u32,
 }
 
-/// Asks the sites for their last directive, and drafts the next one. Fails if no site answers.
+/// Asks the sites for their last directive, and drafts the next one. Fails if no site answers, or
+/// the context is known to have no coordinator's key.
 pub async fn draft(
     client: &Client,
     repair: Repair,
@@ -30,6 +33,9 @@ pub async fn draft(
     let found = gather_from(client, &client.endpoints_with(repair.roots())?, tell).await?;
     let reason = reason.unwrap_or_else(|| usual_reason(&repair));
     let directive = next_directive(&found, DirectiveAction::Repair { repair, reason })?;
+    if let Some(federation) = with_coordinators(client, directive.coordinator_set_version).await {
+        check_signer(&federation, client.author().await?.id())?;
+    }
 
     let signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     let origin = Origin::Drafted { accepts_quorum_loss: false };
@@ -37,6 +43,13 @@ pub async fn draft(
         preview: Preview { directive, signed, outlook: Outlook::default(), origin },
         threshold: found.answered.first().map_or(0, |view| view.threshold),
     })
+}
+
+/// Returns the federation, if the context's site can be read and knows this set of coordinators.
+async fn with_coordinators(client: &Client, version: u64) -> Option<Federation> {
+    let found = client.list_stale(Kind::Federation).await.ok()?;
+    let federation: Federation = from_resource(found.first()?).ok()?;
+    (federation.coordinators.version == version).then_some(federation)
 }
 
 /// Returns the repair that sets the federation's time to the clocks. Fails if this machine's clock

@@ -1,6 +1,6 @@
 ### Sicherungen des replizierten Zustands.
 
-backup-digest = SHA-256
+backup-digest = SHA-256 des signierten Teils
 backup-good = Die Sicherung ist gültig.
 backup-made = Erstellt von
 backup-made-value = { $site }, Knoten { $node }, { $made }

@@ -17,7 +17,7 @@ approve-several-remedy =
     { "  " }{ $requests }
 approve-short = ein Fingerabdruck braucht mindestens { $least } Ziffern
 approve-mismatch = kein Schlüssel der Anfrage hat den Fingerabdruck { $fingerprint }
-approve-mismatch-remedy = Nicht zustimmen. Den Betreiber des Standorts am Telefon fragen, was „verbund join“ angezeigt hat.
+approve-mismatch-remedy = Nicht zustimmen. Den Betreiber des Standorts am Telefon fragen, was der Befehl dort angezeigt hat.
 approve-no-address = keine (nimmt keine Verbindungen an)
 approve-hash =
     Hash der Anfrage: { $hash }

@@ -96,6 +96,7 @@ keys-sealing-done = Für den alten Schlüssel ist nichts mehr versiegelt. Lösch
 keys-sealing-old = Diese Geheimnisse sind noch für den alten Schlüssel versiegelt: { $secrets }. Sie lassen sich hier öffnen, aber neue Fachverfahren, die sie brauchen, können hier nicht starten. Ihre Eigentümer versiegeln sie neu mit „verbund secret reseal“.
 keys-sealing-from-here = Wo die Eigentümer es erlauben, lassen sie sich hier versiegeln:
 keys-sealing-findings = Diese Befunde sind noch für den alten Schlüssel versiegelt: { $findings }. Sie lassen sich hier öffnen. Bevor Sie den alten Schlüssel löschen, müssen die Standorte, um die es geht, sie löschen und neu melden, was nicht behoben ist.
+keys-renew-done = Die CA hat ihr neues Zertifikat. Der Befehl wartet darauf, dass ein laufender Knoten sein eigenes erneuert.
 keys-renew-request = Die Wurzel ist nicht hier. Der Zertifikatsantrag für die CA { $key } ist in { $path }. Dort ausführen, wo die Wurzel ist: verbund keys sign-ca ANTRAG --out DATEI. Danach hier ausführen: verbund keys rotate ca renew --certificate DATEI
 keys-renew-anchor = die CA dieses Standorts ist sein Vertrauensanker und lässt sich darum nicht erneuern: der Verbund vertraut dem bisherigen Zertifikat, bis es abläuft
 keys-renew-anchor-remedy = Die CA durch eine neue ersetzen: verbund keys rotate ca prepare

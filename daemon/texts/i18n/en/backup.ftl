@@ -1,6 +1,6 @@
 ### Backups of the replicated state.
 
-backup-digest = SHA-256
+backup-digest = SHA-256 of the signed part
 backup-good = The backup is valid.
 backup-made = Made by
 backup-made-value = { $site }, node { $node }, { $made }

@@ -17,7 +17,7 @@ approve-several-remedy =
     { "  " }{ $requests }
 approve-short = a fingerprint needs at least { $least } digits
 approve-mismatch = no key of the request has the fingerprint { $fingerprint }
-approve-mismatch-remedy = Do not approve. Ask the site's operator by telephone what "verbund join" showed.
+approve-mismatch-remedy = Do not approve. Ask the site's operator by telephone what the command showed there.
 approve-no-address = none (accepts no connections)
 approve-hash =
     Hash of the request: { $hash }

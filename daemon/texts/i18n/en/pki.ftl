@@ -96,6 +96,7 @@ keys-sealing-done = Nothing is sealed for the old key any more. To delete it, ru
 keys-sealing-old = These secrets are still sealed for the old key: { $secrets }. They can be opened here, but new workloads that need them cannot start here. Have their owners seal them again with "verbund secret reseal".
 keys-sealing-from-here = If the owners allow it, you can seal these here:
 keys-sealing-findings = These findings are still sealed for the old key: { $findings }. They can be opened here. Before you delete the old key, the sites that they are about must delete them, and report those again that are not fixed.
+keys-renew-done = The CA has its new certificate. Waiting for a running node to renew its own.
 keys-renew-request = The root is not here. The certificate request for the CA { $key } is in { $path }. Run this where the root is: verbund keys sign-ca REQUEST --out FILE. Then run this here: verbund keys rotate ca renew --certificate FILE
 keys-renew-anchor = the CA of this site is its trust anchor, so it cannot be renewed: the federation trusts the current certificate until that expires
 keys-renew-anchor-remedy = Replace the CA with a new one: verbund keys rotate ca prepare

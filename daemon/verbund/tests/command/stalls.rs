@@ -278,6 +278,10 @@ fn two_coordinators_waive_the_wait_after_a_blackout() {
     until_alarm(cli, "voter-waits", "waive-wait");
     assert!(call(cli, "--context one federation recover --dry-run").err.contains("waive-wait"));
 
+    let refused = call(cli, "--context anna federation waive-wait --out waiver.json --yes");
+    assert!(refused.expect(1).err.contains("context of a coordinator"));
+    assert!(!cli.path("waiver.json").exists());
+
     // Control: one signature changes nothing.
     call(cli, "--context one federation waive-wait --out waiver.json --yes").expect(8);
     assert!(!matches!(call(cli, "--context one submit waiver.json").code, 0 | 4));

@@ -181,7 +181,10 @@ async fn ca(app: &App, rotate: RotateCa) -> Result<Exit, Failure> {
 
 fn renew_ca(app: &App, local: &LocalSite, options: &CaOptions) -> Result<Exit, Failure> {
     match renew(local, options, &app.passphrases(), &mut say)? {
-        Renewal::Done => node(&local.keys()),
+        Renewal::Done => {
+            say(&t!("keys-renew-done"));
+            node(&local.keys())
+        }
         Renewal::AskRoot(request) => {
             ask(app, &request, |path, key| t!("keys-renew-request", path = path, key = key))
         }
