@@ -23,7 +23,7 @@ pub struct Draft {
 }
 
 /// Asks the sites for their last directive, and drafts the next one. Fails if no site answers, or
-/// the context is known to have no coordinator's key.
+/// if the site knows that the context's key does not belong to a coordinator.
 pub async fn draft(
     client: &Client,
     repair: Repair,

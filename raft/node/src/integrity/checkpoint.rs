@@ -15,7 +15,7 @@ const MANY_SITES: u32 = 10;
 const MAX_DISTANCE: Duration = Duration::from_secs(60 * 60);
 
 /// Returns the least time between a checkpoint and that of a quiet period. Each has a head of every
-/// site and stays for ever, so they would otherwise outgrow the log of a large federation.
+/// site and is kept permanently. Without this, checkpoints would outgrow a large federation's log.
 fn distance(quiet: Duration, sites: u32) -> Duration {
     if sites < MANY_SITES { Duration::ZERO } else { quiet.saturating_mul(sites).min(MAX_DISTANCE) }
 }
