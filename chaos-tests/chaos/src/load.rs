@@ -2,8 +2,9 @@
 //! changes its node after every failure.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -11,7 +12,9 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use verbund_api::wire::StreamAnswer;
 use verbund_identity::{Envelope, Statement};
-use verbund_kit::api::{ApiEndpoint, Connection, EnvelopeStream, Watch, Watched, log_in_once};
+use verbund_kit::api::{
+    ApiEndpoint, ChangesGone, Connection, EnvelopeStream, Watch, Watched, log_in_once,
+};
 use verbund_kit::{Author, Session, until_async};
 use verbund_model::{Accepted, Command, Document, Hash, Outcome};
 
@@ -28,20 +31,26 @@ pub struct History {
     pub acknowledged: Vec<(Hash, u64)>,
     /// The log indexes of the changes that the watcher got, in their order.
     pub watched: Vec<u64>,
+    /// The log indexes that the watcher skipped, because all nodes had restarted, and one had
+    /// answered that their changes are gone.
+    pub skipped: Vec<Range<u64>>,
     /// Reads that returned less than was acknowledged before they began.
     pub stale_reads: Vec<String>,
     /// The numbers of successful writes and reads at each node.
     answers: BTreeMap<String, (u64, u64)>,
     /// The highest acknowledged index of each entry.
     newest: BTreeMap<String, u64>,
+    may_skip: bool,
+    /// Why the last watch ended.
+    watch_error: String,
 }
 
 /// How much the clients have done so far.
 pub struct Progress {
     /// The numbers of successful writes and reads, by the name of the node.
     pub answers: BTreeMap<String, (u64, u64)>,
-    /// The number of changes that the watcher has got.
-    pub watched: usize,
+    /// The highest acknowledged index.
+    pub written: u64,
 }
 
 struct Shared {
@@ -55,6 +64,8 @@ struct Shared {
 pub struct Load {
     shared: Arc<Shared>,
     tasks: JoinSet<()>,
+    /// When the watcher was last known to be up to date.
+    caught_up: Instant,
 }
 
 /// Connects as `author`, with a new certificate, because the CA may have been replaced.
@@ -89,7 +100,7 @@ impl Load {
 
         let mut tasks = JoinSet::new();
         tasks.spawn(Arc::clone(&shared).watch(opened));
-        Ok(Self { shared, tasks })
+        Ok(Self { shared, tasks, caught_up: Instant::now() })
     }
 
     /// Starts a writer and a reader at a node. Must be called within the runtime. They are
@@ -117,7 +128,20 @@ impl Load {
 
     pub fn progress(&self) -> Progress {
         let history = lock(&self.shared.history);
-        Progress { answers: history.answers.clone(), watched: history.watched.len() }
+        let written = history.newest.values().max().copied().unwrap_or_default();
+        Progress { answers: history.answers.clone(), written }
+    }
+
+    /// Fails unless the watcher has got a change after `index`. Nodes keep changes in memory, so
+    /// the watcher may skip some if all `starts` of the nodes lie after it was last up to date.
+    pub fn expect_watched(&mut self, index: u64, starts: &[Instant]) -> Result<()> {
+        let mut history = lock(&self.shared.history);
+        let is_behind = history.watched.last() <= Some(&index);
+        history.may_skip = is_behind && starts.iter().all(|start| *start > self.caught_up);
+        ensure!(!is_behind, "the watcher has no change after {index}: {}", history.watch_error);
+
+        self.caught_up = Instant::now();
+        Ok(())
     }
 
     pub async fn stop(mut self) -> History {
@@ -209,8 +233,19 @@ impl Shared {
                 let endpoints = lock(&self.endpoints);
                 endpoints.get(turn % endpoints.len().max(1)).cloned()
             };
-            if let Some(endpoint) = endpoint {
-                let _ = self.watch_at(&endpoint, &mut position).await;
+            if let Some(endpoint) = endpoint
+                && let Err(error) = self.watch_at(&endpoint, &mut position).await
+            {
+                let mut history = lock(&self.history);
+                history.watch_error = format!("{error:#}");
+
+                if let Some(&ChangesGone { oldest }) = error.downcast_ref()
+                    && history.may_skip
+                {
+                    println!("  the watcher was at {position}, but {error}");
+                    history.skipped.push(position + 1..oldest);
+                    position = oldest - 1;
+                }
             }
             sleep(RETRY).await;
         }
@@ -222,12 +257,12 @@ impl Shared {
         let mut watch =
             timeout(TRY, Watch::resume(&mut connection, &["catalogue"], *position)).await??;
 
-        let mut last_change = std::time::Instant::now();
+        let mut last_change = Instant::now();
         loop {
             if let Watched::Is(resource) = timeout(TRY, watch.next()).await?? {
                 *position = resource.metadata.resource_version;
                 lock(&self.history).watched.push(*position);
-                last_change = std::time::Instant::now();
+                last_change = Instant::now();
             }
             ensure!(last_change.elapsed() < TRY, "only bookmarks arrive");
         }

@@ -7,7 +7,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use verbund_kit::UserCli;
@@ -37,6 +37,8 @@ pub struct Machine {
     pub shim: Shim,
     /// False once the node is no longer a member.
     pub member: bool,
+    /// The last start of the daemon.
+    pub started: Option<Instant>,
     peer_port: u16,
     daemon: Option<Process>,
 }
@@ -46,8 +48,16 @@ impl Machine {
     pub fn new(site: SiteNumber, space: Space, library: &Path, cli: &UserCli) -> Result<Self> {
         let disk = Disk::create(space.directory())?;
         let shim = Shim::create(space.directory(), library)?;
-        let machine =
-            Self { site, space, disk, shim, member: true, peer_port: PEERS, daemon: None };
+        let machine = Self {
+            site,
+            space,
+            disk,
+            shim,
+            member: true,
+            started: None,
+            peer_port: PEERS,
+            daemon: None,
+        };
 
         machine.configure(cli)?;
         Ok(machine)
@@ -104,6 +114,7 @@ impl Machine {
             let mut command = cli
                 .command_in(&enter, &["serve", "--config", &self.config().display().to_string()]);
             self.daemon = Some(Process::spawn(self.name(), &mut command, &self.log())?);
+            self.started = Some(Instant::now());
         }
         Ok(())
     }

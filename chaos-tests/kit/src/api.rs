@@ -9,4 +9,4 @@ mod watch;
 pub use connection::{Answer, ApiEndpoint, Connection};
 pub use login::{log_in, log_in_once};
 pub use stream::{EnvelopeStream, Lost, Pending};
-pub use watch::{Watch, Watched};
+pub use watch::{ChangesGone, Watch, Watched};

@@ -105,7 +105,9 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
             "{name} has not answered a write and a read"
         );
     }
-    ensure!(now.watched > before.watched, "the watcher has got no change");
+
+    let starts: Vec<Instant> = world.nodes().filter_map(|machine| machine.started).collect();
+    world.load.as_mut().context("no client runs")?.expect_watched(before.written, &starts)?;
 
     nodes(world)?;
     workloads(world)?;

@@ -149,8 +149,11 @@ fn clients(history: &History, kept: u64, applied: &Applied) -> Result<()> {
         watched.is_sorted_by(|before, after| before < after),
         "I3: the watch repeated or reordered changes: {watched:?}"
     );
-    let is_missed =
-        |index: &u64| Some(index) <= watched.last() && watched.binary_search(index).is_err();
+    let is_missed = |index: &u64| {
+        Some(index) <= watched.last()
+            && watched.binary_search(index).is_err()
+            && !history.skipped.iter().any(|skipped| skipped.contains(index))
+    };
     let missed: Vec<u64> = acknowledged().map(|(_, index)| *index).filter(is_missed).collect();
     ensure!(missed.is_empty(), "I3: the watch missed the changes at {missed:?}");
     Ok(())
@@ -228,5 +231,17 @@ mod tests {
         assert!(error(&[1, 2], &[1, 2], u64::MAX).unwrap().contains("I2"));
         assert!(error(&[1, 2, 3], &[1, 3], u64::MAX).unwrap().contains("missed"));
         assert!(error(&[1, 2, 3], &[1, 2, 2], u64::MAX).unwrap().contains("repeated"));
+    }
+
+    #[test]
+    fn only_skipped_changes_may_be_missing() {
+        let mut history = History::default();
+        history.acknowledged = (1..=4).map(|index| (Hash([index; 32]), index.into())).collect();
+        history.watched = vec![1, 4];
+        history.skipped.push(2..3);
+        let changes = history.acknowledged.iter().map(|(hash, at)| (*hash, vec![*at])).collect();
+
+        let error = clients(&history, u64::MAX, &Applied { changes, last: 4 }).unwrap_err();
+        assert_eq!(error.to_string(), "I3: the watch missed the changes at [3]");
     }
 }

@@ -29,13 +29,21 @@ pub enum Watched {
     Upto(u64),
 }
 
+/// A node no longer has the changes with which a watch was to resume.
+#[derive(Debug, serde::Deserialize, thiserror::Error)]
+#[error("the node has only the changes from index {oldest} on")]
+pub struct ChangesGone {
+    /// The index of the first entry whose changes the node has.
+    pub oldest: u64,
+}
+
 impl Watch {
     /// Watches some kinds (plural names), starting with the state that this site has applied.
     pub async fn open(connection: &mut Connection, kinds: &[&str]) -> Result<Self> {
         Self::with_query(connection, &format!("kinds={}", kinds.join(","))).await
     }
 
-    /// Watches the changes of some kinds after a log index.
+    /// Watches the changes of some kinds after a log index. May fail with [`ChangesGone`].
     pub async fn resume(connection: &mut Connection, kinds: &[&str], index: u64) -> Result<Self> {
         Self::with_query(connection, &format!("kinds={}&from={index}", kinds.join(","))).await
     }
@@ -46,6 +54,9 @@ impl Watch {
         let (head, body) = connection.send(request).await.context("opening a watch")?.into_parts();
         if head.status != StatusCode::OK {
             let body = body.collect().await?.to_bytes();
+            if head.status == StatusCode::GONE {
+                return Err(serde_json::from_slice::<ChangesGone>(&body)?.into());
+            }
             bail!("opening a watch: {}: {}", head.status, String::from_utf8_lossy(&body));
         }
         Ok(Self { body, buffer: BytesMut::new() })
