@@ -1,13 +1,13 @@
 //! Keeps repairs out of the lists and watches of programs that cannot parse them.
 
-use std::convert::Infallible;
-
 use axum::extract::FromRequestParts;
 use http::request::Parts;
 use verbund_machine::format::REPAIRS;
 use verbund_model::view::{Kind, Resource};
+use verbund_texts::t;
 
 use crate::port::DirectiveView;
+use crate::problem::{Problem, ProblemKind};
 use crate::wire::VERBUND_FORMAT;
 
 /// The newest log format that the caller knows, if it names one.
@@ -15,11 +15,15 @@ use crate::wire::VERBUND_FORMAT;
 pub struct KnownFormat(Option<u32>);
 
 impl<S: Sync> FromRequestParts<S> for KnownFormat {
-    type Rejection = Infallible;
+    type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
-        let value = parts.headers.get(VERBUND_FORMAT);
-        Ok(Self(value.and_then(|value| value.to_str().ok()?.parse().ok())))
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let Some(value) = parts.headers.get(VERBUND_FORMAT) else { return Ok(Self(None)) };
+
+        let format = value.to_str().ok().and_then(|text| text.parse().ok()).ok_or_else(|| {
+            Problem::with_detail(ProblemKind::BadHeader, || t!("problem-known-format"))
+        })?;
+        Ok(Self(Some(format)))
     }
 }
 

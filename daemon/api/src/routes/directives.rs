@@ -166,6 +166,7 @@ pub fn describe_list(to: &mut Description) {
     .for_users()
     .reads()
     .common(&["KnownFormat"])
+    .problems(&[ProblemKind::BadHeader])
     .answers::<Vec<DirectiveView>>(200, "The directives.", &MARKS)
     .end();
 }
@@ -224,7 +225,7 @@ pub fn describe_watch(to: &mut Description) {
     .for_users()
     .reads()
     .common(&["KnownFormat"])
-    .problems(&[ProblemKind::TooManyStreams])
+    .problems(&[ProblemKind::BadHeader, ProblemKind::TooManyStreams])
     .answers_as(
         (200, "Server-sent events: `directive` (data: LiveDirective). A `problem` (data: Problem) ends the stream."),
         "text/event-stream",

@@ -141,6 +141,7 @@ fn describe_kind(to: &mut Description, kind: Kind, description: &Value) {
         .reads()
         .common(if kind == Kind::Directive { &["KnownFormat"] } else { &[] })
         .query::<ListQuery>()
+        .problems(&[ProblemKind::BadHeader])
         .without("fields")
         .unless_known(&TAGGED)
         .answers_as((200, "A page."), "application/json", schema(&list), &TAGGED)
@@ -210,7 +211,7 @@ fn describe_any(to: &mut Description) {
         .reads()
         .common(&["Kind", "KnownFormat"])
         .query::<ListQuery>()
-        .problems(&[ProblemKind::NoSuchPath])
+        .problems(&[ProblemKind::BadHeader, ProblemKind::NoSuchPath])
         .unless_known(&TAGGED)
         .answers_as((200, "A page."), "application/json", schema("ResourceList"), &TAGGED)
         .end();

@@ -260,3 +260,15 @@ async fn live_repair_is_listed_only_for_callers_that_know_its_format() {
         assert_eq!(next(&mut body).await["number"], first);
     }
 }
+
+#[tokio::test]
+async fn format_that_is_not_a_number_is_refused() {
+    let client = Client::new();
+
+    for path in ["/v1/directives", "/v1/directives/live", "/v1/directives/live/watch", "/v1/watch"]
+    {
+        for format in ["", "v8", "8.0", "-8"] {
+            client.get_with(path, &[("verbund-format", format)]).await.problem("bad-header");
+        }
+    }
+}

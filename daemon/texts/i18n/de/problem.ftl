@@ -110,6 +110,7 @@ problem-no-key = Der Schlüssel { $key } ist nicht registriert.
 problem-header-differs = { $header } ist { $got }, im Umschlag steht aber { $wanted }. Es gilt der Umschlag: Kopfzeile weglassen oder angleichen.
 problem-header-unreadable = Die Kopfzeile { $name } kommt mehrmals vor oder ist nicht lesbar. Einmal angeben, als ASCII-Text.
 problem-media-type = Content-Type muss { $accepted } sein, ohne Content-Encoding.
+problem-known-format = Verbund-Format muss die Nummer eines Log-Formats sein, etwa 8.
 problem-last-event-id = Last-Event-ID ist keine Ereignisnummer dieser Schnittstelle.
 
 ## Inhalt der Anfrage

@@ -110,6 +110,7 @@ problem-no-key = The key { $key } is not registered.
 problem-header-differs = { $header } is { $got }, but the envelope contains { $wanted }. The envelope counts: omit the header, or set it to the same value.
 problem-header-unreadable = The header { $name } occurs more than once or is unreadable. Send it once, as ASCII text.
 problem-media-type = Content-Type must be { $accepted }, without Content-Encoding.
+problem-known-format = Verbund-Format must be the number of a log format, such as 8.
 problem-last-event-id = Last-Event-ID is not an event id of this API.
 
 ## Bodies
