@@ -41,6 +41,23 @@ fn failed_sync_stops_the_whole_store() {
 }
 
 #[test]
+fn flushed_log_survives_a_power_loss() {
+    let dir = tempfile::tempdir().unwrap();
+    let disk = FaultDisk::new();
+    let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
+
+    for index in 0..10 {
+        let _done = append_later(store.log(), records(1, index..index + 1));
+        while !store.log().is_flushed() {
+            std::thread::yield_now();
+        }
+
+        let lost = after_power_loss(&disk, dir.path(), 0);
+        assert_eq!(all(open(lost.path()).unwrap().log()), records(1, 0..index + 1));
+    }
+}
+
+#[test]
 fn log_is_copied_after_a_failed_sync() {
     for records_before in [3, 300] {
         let dir = tempfile::tempdir().unwrap();
