@@ -100,7 +100,7 @@ keys-renew-done = Die CA hat ihr neues Zertifikat. Der Befehl wartet darauf, das
 keys-renew-request = Die Wurzel ist nicht hier. Der Zertifikatsantrag für die CA { $key } ist in { $path }. Dort ausführen, wo die Wurzel ist: verbund keys sign-ca ANTRAG --out DATEI. Danach hier ausführen: verbund keys rotate ca renew --certificate DATEI
 keys-renew-anchor = die CA dieses Standorts ist sein Vertrauensanker und lässt sich darum nicht erneuern: der Verbund vertraut dem bisherigen Zertifikat, bis es abläuft
 keys-renew-anchor-remedy = Die CA durch eine neue ersetzen: verbund keys rotate ca prepare
-    Kennt der Verbund nur ein abgelaufenes Zertifikat, das jetzige angeben: verbund keys rotate ca renew --certificate DATEI
+    Ist die CA schon neu, aber der Verbund kennt nur die abgelaufene, das neue Zertifikat angeben: verbund keys rotate ca renew --certificate DATEI
 keys-next-coordinator = Den öffentlichen Schlüssel an die Person senden, die den Verbund gründet (verbund found --coordinator), oder an einen Koordinator (verbund coordinator replace, verbund coordinator set).
 keys-next-user = Den öffentlichen Schlüssel an die Person senden, die ihn registriert. Für einen neuen Standort ist das ein Koordinator (verbund invite --administrator-key), für eine vorhandene Organisation ihr Administrator (verbund create user --key).
 

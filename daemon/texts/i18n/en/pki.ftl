@@ -100,7 +100,7 @@ keys-renew-done = The CA has its new certificate. Waiting for a running node to 
 keys-renew-request = The root is not here. The certificate request for the CA { $key } is in { $path }. Run this where the root is: verbund keys sign-ca REQUEST --out FILE. Then run this here: verbund keys rotate ca renew --certificate FILE
 keys-renew-anchor = the CA of this site is its trust anchor, so it cannot be renewed: the federation trusts the current certificate until that expires
 keys-renew-anchor-remedy = Replace the CA with a new one: verbund keys rotate ca prepare
-    If the federation knows only an expired certificate, name the present one: verbund keys rotate ca renew --certificate FILE
+    If the CA is already new, but the federation still knows only the expired one, name the new certificate: verbund keys rotate ca renew --certificate FILE
 keys-next-coordinator = Send the public key to the person who founds the federation (verbund found --coordinator), or to a coordinator (verbund coordinator replace, verbund coordinator set).
 keys-next-user = Send the public key to the person who registers it. For a new site, that is a coordinator (verbund invite --administrator-key). For an existing organisation, that is its administrator (verbund create user --key).
 
