@@ -21,6 +21,7 @@ use verbund_model::resource::Millis;
 use super::manifests::{MODES, Manifests};
 use super::{Done, PREFIX};
 use crate::check::claims::{self, Marker, Order};
+use crate::check::healing::HEALED_WITHIN;
 
 const WORKLOADS: usize = 2;
 /// The names of claims. There are few, so that a kept claim is often used again.
@@ -152,9 +153,13 @@ impl Owner {
             let is_left = |one: &Marker| one.workload == *name && clusters.contains(&one.cluster);
             if orders.iter().any(|(order, _)| order == name) {
                 self.close_order(name)?;
-            } else if !self.delete_data(name, None, |_| true)?
-                && self.markers()?.iter().any(is_left)
-            {
+                continue;
+            }
+
+            // The command asks every cluster before it deletes. If it was killed during that, each
+            // attempt would start from nothing.
+            self.timeout = HEALED_WITHIN;
+            if !self.delete_data(name, None, |_| true)? && self.markers()?.iter().any(is_left) {
                 // Only a workload that is applied again has an owner after a recovery has lost it.
                 self.workloads[0].name.clone_from(name);
                 self.workloads[0].has_class = false;
