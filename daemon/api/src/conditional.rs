@@ -95,7 +95,7 @@ fn mismatch(kind: ProblemKind, header: &str, got: &str, wanted: &str) -> Problem
 }
 
 /// Returns the value of a header. Fails if the header occurs more than once or is not text.
-fn single<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Result<Option<&'a str>, Problem> {
+pub fn single<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Result<Option<&'a str>, Problem> {
     let mut values = headers.get_all(name).iter();
     let first = values.next().map(|v| v.to_str().map(str::trim));
     match (first, values.next()) {

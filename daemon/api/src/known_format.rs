@@ -6,6 +6,7 @@ use verbund_machine::format::REPAIRS;
 use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
+use crate::conditional::single;
 use crate::port::DirectiveView;
 use crate::problem::{Problem, ProblemKind};
 use crate::wire::VERBUND_FORMAT;
@@ -18,12 +19,10 @@ impl<S: Sync> FromRequestParts<S> for KnownFormat {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        let Some(value) = parts.headers.get(VERBUND_FORMAT) else { return Ok(Self(None)) };
-
-        let format = value.to_str().ok().and_then(|text| text.parse().ok()).ok_or_else(|| {
+        let format = single(&parts.headers, &VERBUND_FORMAT)?.map(str::parse).transpose();
+        format.map(Self).map_err(|_| {
             Problem::with_detail(ProblemKind::BadHeader, || t!("problem-known-format"))
-        })?;
-        Ok(Self(Some(format)))
+        })
     }
 }
 

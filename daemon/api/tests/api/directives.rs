@@ -272,3 +272,9 @@ async fn format_that_is_not_a_number_is_refused() {
         }
     }
 }
+
+#[tokio::test]
+async fn repeated_format_is_refused() {
+    let headers = [("verbund-format", "7"), ("verbund-format", "8")];
+    Client::new().get_with("/v1/directives", &headers).await.problem("bad-header");
+}
