@@ -345,6 +345,8 @@ impl Federation {
                 let status = self.status(site)?;
                 let voters = status["voters"].as_array().map_or(0, Vec::len);
                 ensure!(voters == wanted, "{voters} voters, not {wanted}: {status}");
+                // During a change, the list above has the old and the new voters.
+                ensure!(status["quorum"]["voters"] == wanted, "the voters still change: {status}");
                 ensure!(!status["leader"].is_null(), "no leader");
                 Ok(())
             };
