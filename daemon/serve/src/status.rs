@@ -338,25 +338,14 @@ fn voters(state: &State, seen: &verbund_node::Status, now: Millis) -> (Vec<Notic
     let changed =
         state.nodes().map(|node| node.changed).chain(state.sites().map(|site| site.changed)).max();
     let since = changed.unwrap_or(now);
+    // A fourth voter would tolerate no more losses than three.
+    let is_best =
+        |warning: &&VoterWarning| matches!(warning, VoterWarning::EvenOrganisations { .. });
     let (notes, warnings): (Vec<&VoterWarning>, Vec<&VoterWarning>) =
-        seen.warnings.iter().partition(|w| is_best(w));
+        seen.warnings.iter().partition(is_best);
     let notices =
         |warnings: Vec<&VoterWarning>| warnings.into_iter().map(|w| of_voters(w, since)).collect();
     (notices(notes), notices(warnings))
-}
-
-/// Returns true if no other number of voters from these organisations tolerates more failures. Then
-/// nobody can do better, and nothing is in danger.
-fn is_best(warning: &VoterWarning) -> bool {
-    let spare = |voters: usize| voters.saturating_sub(1) / 2;
-    match warning {
-        VoterWarning::EvenOrganisations { organisations, voters } => {
-            spare(*voters) >= spare(*organisations)
-        }
-        VoterWarning::NoNode
-        | VoterWarning::TooFewOrganisations { .. }
-        | VoterWarning::SingleLand { .. } => false,
-    }
 }
 
 fn no_leader(seen: &verbund_node::Status, fresh: bool, now: Millis) -> Option<Notice> {
@@ -393,6 +382,7 @@ fn of_voters(warning: &VoterWarning, since: Millis) -> Notice {
         VoterWarning::TooFewOrganisations { .. } => "too-few-organisations",
         VoterWarning::EvenOrganisations { .. } => "even-organisations",
         VoterWarning::SingleLand { .. } => "single-land",
+        VoterWarning::MissingVoters { .. } => "voters-missing",
     };
     notice(name, since, None, || match warning {
         VoterWarning::NoNode => t!("notice-no-voter"),
@@ -403,6 +393,9 @@ fn of_voters(warning: &VoterWarning, since: Millis) -> Notice {
             t!("notice-even-organisations", organisations = *organisations, voters = *voters)
         }
         VoterWarning::SingleLand { land } => t!("notice-single-land", land = land.to_string()),
+        VoterWarning::MissingVoters { voters, possible } => {
+            t!("notice-voters-missing", voters = *voters, possible = *possible)
+        }
     })
 }
 
@@ -412,22 +405,4 @@ fn total_bytes(path: &std::path::Path) -> u64 {
 
 fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn four_organisations_with_three_voters_need_no_warning() {
-        let even =
-            |organisations, voters| VoterWarning::EvenOrganisations { organisations, voters };
-        assert!(is_best(&even(4, 3)), "four voters tolerate one failure, as three do");
-        assert!(!is_best(&even(4, 1)), "more voters are possible");
-        assert!(
-            !is_best(&VoterWarning::TooFewOrganisations { organisations: 2 }),
-            "a single failure stops all writes"
-        );
-        assert!(!is_best(&VoterWarning::NoNode));
-    }
 }

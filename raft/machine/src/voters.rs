@@ -42,6 +42,9 @@ pub enum VoterWarning {
     },
     #[error("all voters stand in {land}: its loss stops all writes")]
     SingleLand { land: Land },
+    /// Further nodes vote only once they run and have copied the state.
+    #[error("only {voters} of {possible} possible nodes vote")]
+    MissingVoters { voters: usize, possible: usize },
 }
 
 /// A node that could vote.
@@ -74,16 +77,24 @@ struct Candidate {
 pub fn voter_plan(state: &State) -> VoterPlan {
     let candidates = candidates(state);
     let organisations: BTreeSet<&OrgName> = candidates.iter().map(|c| &c.organisation).collect();
-    let possible = organisations.len();
+    let organisations = organisations.len();
 
-    let size = possible.min(MAX_VOTERS).min(reachable_size(state, &candidates));
-    let size = if size.is_multiple_of(2) { size.saturating_sub(1) } else { size };
+    let size = seats(organisations.min(reachable_size(state, &candidates)));
     let mut chosen = choose(&candidates, size);
     spread(&candidates, &mut chosen);
+
+    // During a joint change, the smaller set limits how many voters may be lost.
+    let voting = state.membership().0.configs.iter().map(BTreeSet::len).min().unwrap_or(1);
     VoterPlan {
-        warnings: warnings(possible, &chosen),
+        warnings: warnings(organisations, voting, &chosen),
         voters: chosen.iter().map(|c| c.node).collect(),
     }
+}
+
+/// Returns how many of so many organisations vote.
+fn seats(organisations: usize) -> usize {
+    let most = organisations.min(MAX_VOTERS);
+    if most.is_multiple_of(2) { most.saturating_sub(1) } else { most }
 }
 
 /// Returns the number of voters up to which the plan may grow. All planned voters take over
@@ -196,15 +207,21 @@ fn single_land(chosen: &[&Candidate]) -> Option<Land> {
     chosen.iter().all(|c| c.land == land).then_some(land)
 }
 
-fn warnings(organisations: usize, chosen: &[&Candidate]) -> Vec<VoterWarning> {
+fn warnings(organisations: usize, voting: usize, chosen: &[&Candidate]) -> Vec<VoterWarning> {
+    let possible = seats(organisations);
     let mut warnings = Vec::new();
     match organisations {
         0 => warnings.push(VoterWarning::NoNode),
         1 | 2 => warnings.push(VoterWarning::TooFewOrganisations { organisations }),
+        _ if voting < possible => {
+            warnings.push(VoterWarning::MissingVoters { voters: voting, possible });
+        }
         4 => warnings.push(VoterWarning::EvenOrganisations { organisations, voters: chosen.len() }),
         _ => {}
     }
-    if let Some(land) = single_land(chosen) {
+
+    // A plan that waits for nodes that are down does not show which Länder could vote.
+    if let Some(land) = single_land(chosen).filter(|_| chosen.len() == possible) {
         warnings.push(VoterWarning::SingleLand { land });
     }
     warnings

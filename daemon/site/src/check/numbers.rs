@@ -48,6 +48,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (623, "rules-broken"),
     (624, "rules-not-recorded"),
     (625, "moves-with-live-copy"),
+    (626, "voters-missing"),
 ];
 
 /// Returns the number of an alarm or a warning.

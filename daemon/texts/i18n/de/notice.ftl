@@ -35,6 +35,10 @@ notice-too-few-organisations = { $organisations ->
 }. Mit 3 Organisationen darf jede einzelne ausfallen, und die anderen können weiter schreiben. Eine weitere einladen: verbund invite
 notice-even-organisations = { $organisations } Organisationen nehmen teil, und { $voters } davon stimmen ab. Eine weitere Stimme würde nicht mehr Ausfälle erlauben. Die übrige Organisation erhält alle Daten und stimmt ab, sobald eine der anderen ausfällt. Mit fünf Organisationen stimmen fünf ab, und zwei dürfen ausfallen.
 notice-single-land = Alle stimmberechtigten Knoten stehen in { $land }. Fällt dieses Land aus, kann nichts mehr geschrieben werden. Einen Standort aus einem anderen Land einladen: verbund invite
+notice-voters-missing = { $voters ->
+    [one] Nur ein Knoten stimmt ab, obwohl { $possible } es könnten. Fällt er aus, kann nichts mehr geschrieben werden
+   *[other] Nur { $voters } Knoten stimmen ab, obwohl { $possible } es könnten. Darum übersteht der Verbund weniger Ausfälle
+}. Weitere Knoten erhalten ihre Stimmen gemeinsam, sobald sie laufen und den Zustand kopiert haben. Dauert das an, „verbund check“ an den Standorten ausführen, deren Knoten nicht abstimmen.
 
 notice-ca-unpublished = Die Zertifikate dieses Standorts nennen ihre Sperrliste nicht, darum erfahren Systeme außerhalb des Verbunds nichts von Sperrungen. Den damaligen Aufruf von „verbund keys init“ mit --pki-url URL wiederholen und listen.pki setzen. Dann den Daemon neu starten.
 notice-ca-ends = Die ausstellende CA dieses Standorts läuft am { $end } ab. Danach hat der Standort keine gültigen Zertifikate mehr. Die CA erneuern: verbund keys rotate ca renew

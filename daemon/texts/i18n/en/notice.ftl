@@ -35,6 +35,10 @@ notice-too-few-organisations = { $organisations ->
 }. With 3 organisations, any one of them may be lost, and the others can still write. Invite another one: verbund invite
 notice-even-organisations = { $organisations } organisations take part, and { $voters } of them vote. One more vote would not allow more losses. The remaining organisation receives all data, and votes as soon as one of the others is lost. With five organisations, five vote, and two may be lost.
 notice-single-land = All voters are in { $land }. If that Land is lost, nothing can be written. Invite a site of another Land: verbund invite
+notice-voters-missing = { $voters ->
+    [one] Only one node votes, although { $possible } could. If it is lost, nothing can be written
+   *[other] Only { $voters } nodes vote, although { $possible } could, so the federation survives fewer losses
+}. Further nodes get their votes together, once they run and have copied the state. If this lasts, run "verbund check" at the sites whose nodes do not vote.
 
 notice-ca-unpublished = This site's certificates do not name their revocation list, so systems outside the federation do not learn of revocations. Run the same "verbund keys init" command again with --pki-url URL, and set listen.pki. Then restart the daemon.
 notice-ca-ends = This site's issuing CA expires at { $end }. After that, the site has no valid certificates. Renew the CA: verbund keys rotate ca renew

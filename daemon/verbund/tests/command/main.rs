@@ -41,4 +41,5 @@ mod starting_empty;
 mod two_clusters;
 mod units;
 mod volumes;
+mod voters;
 mod writers;

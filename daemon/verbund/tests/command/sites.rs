@@ -86,7 +86,8 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Process {
     let (config, api) = (site.config().display().to_string(), site.admin_address());
     let (api, key) = (format!("api={api}"), format!("file:{}", cli.text(&person)));
     let more = ["--config", &config, "--address", &api, "--context", name, "--key", &key];
-    let running = admit(cli, site, &organisation, land, &more, &["one"]);
+    admit(cli, site, &organisation, land, &more, &["one"]);
+    let running = site.serve(cli).unwrap();
 
     cli.until(&["--context", name, "get", "sites"], |said| said.code == 0);
     bind_operator(cli, name, &person, &organisation);
@@ -110,14 +111,15 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Process; 2]) {
     create_organisation(cli, "akdb", "AKDB", "bert");
     sued.init(cli, &[]).unwrap();
     let data = ["--data-dir", &cli.text("sued/data")];
-    let at_sued = admit(cli, &sued, "akdb", "DE-BY", &data, &["one", "two"]);
+    admit(cli, &sued, "akdb", "DE-BY", &data, &["one", "two"]);
+    let at_sued = sued.serve(cli).unwrap();
     sued.add_context(cli, "bert", "bert").unwrap();
     cli.until(&["--context", "bert", "get", "sites"], |said| said.code == 0);
     ([nord, sued], [at_nord, at_sued])
 }
 
-/// Invites a site that has its keys, lets it join, and returns its running daemon. `more` are
-/// further arguments of `verbund join`. The site must need the approval of all `coordinators`.
+/// Invites a site that has its keys, and lets it join, without starting it. `more` are further
+/// arguments of `verbund join`. The site must need the approval of all `coordinators`.
 pub fn admit(
     cli: &UserCli,
     site: &Site,
@@ -125,7 +127,7 @@ pub fn admit(
     land: &str,
     more: &[&str],
     coordinators: &[&str],
-) -> Process {
+) {
     let (name, peers) = (site.name.as_str(), site.peer_address());
     let invitation = cli.text(&format!("{name}.invitation"));
     cli.call(&["--context", "one", "invite", name, "--org", organisation, "--out", &invitation])
@@ -141,7 +143,6 @@ pub fn admit(
             .expect(code);
     }
     assert_eq!(joining.wait(WAIT_TIMEOUT).unwrap().code(), Some(0), "{}", joining.log_tail());
-    site.serve(cli).unwrap()
 }
 
 /// Waits for the site's request, and returns its hash.
@@ -159,7 +160,7 @@ pub fn request_of(cli: &UserCli, site: &str) -> String {
 }
 
 /// Creates an organisation that operates sites, and the key file of its administrator.
-fn create_organisation(cli: &UserCli, name: &str, display_name: &str, administrator: &str) {
+pub fn create_organisation(cli: &UserCli, name: &str, display_name: &str, administrator: &str) {
     let key = cli.new_key("user", administrator).unwrap();
     let create = ["--context", "one", "org", "create", name, "--display-name", display_name];
     let user = ["--administrator", administrator, "--administrator-key", &key];

@@ -72,8 +72,24 @@ fn four_organisations_cause_a_warning() {
     for (organisation, land) in [("b", "DE-HH"), ("c", "DE-BY"), ("d", "DE-SN")] {
         join(&mut federation, organisation, land);
     }
+    follow(&mut federation);
+
     let plan = voter_plan(&federation.state);
     assert_eq!(plan.warnings, [VoterWarning::EvenOrganisations { organisations: 4, voters: 3 }]);
+}
+
+#[test]
+fn voters_are_missing_until_their_change_is_complete() {
+    let mut federation = Federation::new();
+    let all = [NodeId(1), join(&mut federation, "b", "DE-HH"), join(&mut federation, "c", "DE-BY")];
+    let missing = [VoterWarning::MissingVoters { voters: 1, possible: 3 }];
+    assert_eq!(voter_plan(&federation.state).warnings, missing);
+
+    federation.members(&[&all[..1], &all], &[]);
+    assert_eq!(voter_plan(&federation.state).warnings, missing, "the founder is still needed");
+
+    federation.members(&[&all], &[]);
+    assert_eq!(voter_plan(&federation.state).warnings, []);
 }
 
 #[test]

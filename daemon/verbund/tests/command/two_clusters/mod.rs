@@ -77,7 +77,8 @@ impl Scene {
         let (cli, site) = (&self.cli, new_site(&self.cli, "mitte"));
         site.init(cli, &[]).unwrap();
         let data = ["--data-dir", &cli.text("mitte/data")];
-        let daemon = admit(cli, &site, "dataport", "DE-HE", &data, &["one", "two"]);
+        admit(cli, &site, "dataport", "DE-HE", &data, &["one", "two"]);
+        let daemon = site.serve(cli).unwrap();
 
         let place = "--site mitte --coordinates 50.1,8.7 --fallback --network landesnetz";
         let agent =
