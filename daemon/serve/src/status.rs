@@ -338,14 +338,16 @@ fn voters(state: &State, seen: &verbund_node::Status, now: Millis) -> (Vec<Notic
     let changed =
         state.nodes().map(|node| node.changed).chain(state.sites().map(|site| site.changed)).max();
     let since = changed.unwrap_or(now);
-    // A fourth voter would tolerate no more losses than three.
-    let is_best =
-        |warning: &&VoterWarning| matches!(warning, VoterWarning::EvenOrganisations { .. });
     let (notes, warnings): (Vec<&VoterWarning>, Vec<&VoterWarning>) =
-        seen.warnings.iter().partition(is_best);
+        seen.warnings.iter().partition(|w| is_best(w));
     let notices =
         |warnings: Vec<&VoterWarning>| warnings.into_iter().map(|w| of_voters(w, since)).collect();
     (notices(notes), notices(warnings))
+}
+
+/// Returns true if a further voter would not help. Three and four voters both survive one loss.
+fn is_best(warning: &VoterWarning) -> bool {
+    matches!(warning, VoterWarning::EvenOrganisations { .. })
 }
 
 fn no_leader(seen: &verbund_node::Status, fresh: bool, now: Millis) -> Option<Notice> {
@@ -405,4 +407,17 @@ fn total_bytes(path: &std::path::Path) -> u64 {
 
 fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn four_organisations_with_three_voters_need_no_warning() {
+        assert!(is_best(&VoterWarning::EvenOrganisations { organisations: 4, voters: 3 }));
+        assert!(!is_best(&VoterWarning::MissingVoters { voters: 1, possible: 3 }));
+        assert!(!is_best(&VoterWarning::TooFewOrganisations { organisations: 2 }));
+        assert!(!is_best(&VoterWarning::NoNode));
+    }
 }

@@ -91,7 +91,7 @@ pub fn voter_plan(state: &State) -> VoterPlan {
     }
 }
 
-/// Returns how many of so many organisations vote.
+/// Returns the number of voters for this number of organisations.
 fn seats(organisations: usize) -> usize {
     let most = organisations.min(MAX_VOTERS);
     if most.is_multiple_of(2) { most.saturating_sub(1) } else { most }
@@ -220,7 +220,7 @@ fn warnings(organisations: usize, voting: usize, chosen: &[&Candidate]) -> Vec<V
         _ => {}
     }
 
-    // A plan that waits for nodes that are down does not show which Länder could vote.
+    // While nodes are down, the plan is smaller, and may lack a Land that has members.
     if let Some(land) = single_land(chosen).filter(|_| chosen.len() == possible) {
         warnings.push(VoterWarning::SingleLand { land });
     }

@@ -72,8 +72,10 @@ fn four_organisations_cause_a_warning() {
     for (organisation, land) in [("b", "DE-HH"), ("c", "DE-BY"), ("d", "DE-SN")] {
         join(&mut federation, organisation, land);
     }
-    follow(&mut federation);
+    let missing = VoterWarning::MissingVoters { voters: 1, possible: 3 };
+    assert_eq!(voter_plan(&federation.state).warnings, [missing]);
 
+    follow(&mut federation);
     let plan = voter_plan(&federation.state);
     assert_eq!(plan.warnings, [VoterWarning::EvenOrganisations { organisations: 4, voters: 3 }]);
 }
