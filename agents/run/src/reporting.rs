@@ -121,7 +121,11 @@ impl Outbox {
     }
 
     /// Reports the phase of a copy, if it is new.
-    pub(crate) fn phase(&self, workload: &WorkloadName, epoch: u64, phase: CopyPhase) {
+    pub(crate) fn phase(&self, workload: &WorkloadName, epoch: u64, mut phase: CopyPhase) {
+        if let CopyPhase::Starting { reason } | CopyPhase::Failed { reason } = &mut phase {
+            *reason = printable(reason);
+        }
+
         let mut inner = self.inner();
         let now = (epoch, phase);
         if inner.reported.get(workload) == Some(&now) {
@@ -149,8 +153,7 @@ impl Outbox {
         if let Some(copy) =
             copy.filter(|copy| matches!(copy.role, DesiredRole::Active | DesiredRole::Standby))
         {
-            let reason = reason.chars().take(500).collect();
-            self.phase(workload, copy.epoch, CopyPhase::Starting { reason });
+            self.phase(workload, copy.epoch, CopyPhase::Starting { reason: shorten(reason) });
         }
     }
 
@@ -214,7 +217,8 @@ impl Outbox {
         self.shared.lease_until().is_some() && self.inner().is_quiet
     }
 
-    pub(crate) fn observe(&self, observation: Observation) {
+    pub(crate) fn observe(&self, mut observation: Observation) {
+        observation.impairment = printable(&observation.impairment);
         self.inner().observation = Some(observation);
         self.shared.news.notify_one();
     }
@@ -411,6 +415,22 @@ pub(crate) async fn report<U: Uplink>(
     }
 }
 
+/// Replaces the control characters in a cluster's message. The log would refuse the whole report,
+/// with the phases of other workloads.
+fn printable(text: &str) -> String {
+    text.replace(|c: char| c.is_control() && c != '\n', " ")
+}
+
+/// Limits a reason to 500 characters. Leaves out its middle, because the remedy follows the cluster's
+/// answer.
+fn shorten(reason: &str) -> String {
+    let all: Vec<char> = reason.chars().collect();
+    if all.len() <= 500 {
+        return reason.to_owned();
+    }
+    all[..349].iter().chain(&['…']).chain(&all[all.len() - 150..]).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use verbund_model::ClusterName;
@@ -488,6 +508,25 @@ mod tests {
         assert_eq!(batch.len(), 32);
         batch.into_iter().for_each(|report| outbox.reported(report));
         assert_eq!(outbox.next().len(), 1);
+    }
+
+    #[test]
+    fn reason_reaches_the_log_without_control_characters() {
+        let outbox = outbox();
+        let failed = |reason: &str| CopyPhase::Failed { reason: reason.to_owned() };
+        outbox.phase(&WorkloadName::new("a").unwrap(), 1, failed("denied:\r\n\tsize\u{1b}"));
+
+        let command = outbox.next()[0].command(&outbox.shared);
+        let Command::ReportCopies { copies, .. } = command else { panic!("{command:?}") };
+        assert_eq!(copies[0].phase, failed("denied: \n size "));
+    }
+
+    #[test]
+    fn long_reason_keeps_its_cause_and_its_remedy() {
+        let short = shorten(&format!("spec is immutable {}. Undo the change", "ä".repeat(600)));
+        assert!(short.starts_with("spec is immutable") && short.ends_with("Undo the change"));
+        assert_eq!(short.chars().count(), 500);
+        assert_eq!(shorten(&"ä".repeat(500)), "ä".repeat(500));
     }
 
     #[test]
