@@ -23,7 +23,7 @@ use verbund_machine::DryRun;
 use verbund_machine::format::SUITES;
 use verbund_machine::limits::MAX_CIPHERTEXT;
 use verbund_machine::planner::Rule;
-use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload, WorkloadSpec};
+use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
@@ -85,6 +85,17 @@ struct Part {
     /// yet.
     same: bool,
     delegated: bool,
+}
+
+impl Part {
+    /// Returns true if this version of the workload already had these values. An interrupted `apply`
+    /// may have sealed them later.
+    fn is_unchanged_since(&self, version: u64) -> bool {
+        let is_newer = |(stored, old): &(u64, SealedSecret)| {
+            *stored > version && old.values_since == old.sealed.revision
+        };
+        self.same && !self.old.as_ref().is_some_and(is_newer)
+    }
 }
 
 /// Compares a workload with the current state. Changes nothing. Fails if the values that its chart
@@ -191,7 +202,7 @@ pub(super) async fn ready_from(
 
     let scope = if how.renew == Renew::All {
         Keep::Nothing
-    } else if parts.iter().all(|part| part.same) {
+    } else if parts.iter().all(|part| part.is_unchanged_since(version)) {
         Keep::AllIfUnchanged
     } else {
         Keep::InSecrets
@@ -285,7 +296,8 @@ enum Keep {
     Nothing,
     /// Those in Secrets that are not sealed.
     InSecrets,
-    /// Also those elsewhere, if nothing else has changed, because a new value restarts pods.
+    /// Also those elsewhere, if no object has changed, because a new value restarts pods and
+    /// repeats hooks.
     AllIfUnchanged,
 }
 
@@ -309,7 +321,8 @@ fn keep(
     };
 
     let whole = with(true);
-    let is_same = whole.spec == WorkloadSpec { hold: whole.spec.hold.clone(), ..now.spec.clone() };
+    let is_same =
+        whole.spec.manifests == now.spec.manifests && whole.spec.sealed().eq(now.spec.sealed());
     *workload = if scope == Keep::AllIfUnchanged && is_same { whole } else { with(false) };
 }
 

@@ -21,6 +21,7 @@ struct Chart {
     _agent: RunningAgent,
     cluster: Arc<TestCluster>,
     scene: Scene,
+    rto: u32,
 }
 
 impl Chart {
@@ -29,7 +30,7 @@ impl Chart {
         std::fs::create_dir_all(scene.cli.path("chart/templates")).unwrap();
         let about = "{apiVersion: v2, name: fach, version: 1.0.0}";
         std::fs::write(scene.cli.path("chart/Chart.yaml"), about).unwrap();
-        Self { _agent: scene.agent("nord-1", &cluster), cluster, scene }
+        Self { _agent: scene.agent("nord-1", &cluster), cluster, scene, rto: 0 }
     }
 
     /// Gives the chart a Secret with these keys, and a ConfigMap with this text.
@@ -46,6 +47,7 @@ impl Chart {
     fn run(&self, command: &str) -> Said {
         let mut spec = workload(&[]);
         (spec["chart"], spec["standby"]) = (json!({ "path": "chart" }), json!(null));
+        spec["rto"] = json!(self.rto);
         let file = self.scene.document("Workload", "fach", &spec);
 
         let words = format!("--lang en --context anna {command} -f {file}");
@@ -139,6 +141,42 @@ fn setting_beside_a_password_is_never_dropped_silently() {
         let after = chart.secret(|found| found["file"].starts_with("level=debug\n"));
         assert_eq!(after["token"], before["token"]);
     }
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn checksum_of_a_generated_value_changes_only_with_the_objects() {
+    let mut chart = Chart::new();
+    let checksum = "'{{ sha256sum $password }}'";
+    let apply = |chart: &Chart, command: &str| {
+        chart.run(&format!("{command} --wait")).expect(0);
+
+        let (key, mut text) = (ObjectKey::new("v1", "ConfigMap", Some("fach"), "public"), None);
+        chart.cluster.simulated.tamper(&"fach".parse().unwrap(), &key, |body| {
+            text = body["data"]["text"].as_str().map(str::to_owned);
+        });
+        text.unwrap()
+    };
+
+    chart.write(&[PASSWORD, "user: a"], checksum);
+    let first = apply(&chart, "apply");
+
+    chart.rto = 300;
+    assert_eq!(apply(&chart, "apply"), first);
+
+    chart.write(&[PASSWORD, "user: b"], checksum);
+    let second = apply(&chart, "apply");
+    assert_ne!(second, first);
+
+    // Only the Secret changes, as if the command had been interrupted after sealing it.
+    chart.write(&[PASSWORD, "user: c"], &format!("'{second}'"));
+    assert_eq!(apply(&chart, "apply"), second);
+    chart.write(&[PASSWORD, "user: c"], checksum);
+    let third = apply(&chart, "apply");
+    assert_ne!(third, second);
+
+    assert_eq!(apply(&chart, "apply"), third);
+    assert_ne!(apply(&chart, "apply --renew-secrets=db.password"), third);
 }
 
 #[test]
