@@ -49,6 +49,7 @@ draft-no-version = Ein Chart in einer Registry braucht eine Version, etwa { $pat
 draft-title = Ersetzen Sie unten jedes { $placeholder } und prüfen Sie den Rest. Danach: verbund plan -f DATEI
 draft-organisation = betreibt das Fachverfahren
 draft-requirements = Ein Cluster muss alle erfüllen. CPU, Arbeitsspeicher und Speicherplatz folgen aus den Manifesten.
+draft-offered = Angeboten von { $clusters }: { $values }
 draft-baseline = die Pods erfüllen „restricted“ nicht; ein Cluster muss das erlauben
 draft-sources = Pfade gelten ab dieser Datei. Die Namen unten hängen von diesen Quellen ab: Vergleichen Sie nach einer Änderung mit einem neuen Entwurf.
 draft-suite = in dieser Reihenfolge installiert

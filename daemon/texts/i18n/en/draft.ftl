@@ -49,6 +49,7 @@ draft-no-version = a chart in a registry needs a version, such as { $path }:1.2.
 draft-title = Replace each { $placeholder } below, and check the rest. Then run: verbund plan -f FILE
 draft-organisation = runs the workload
 draft-requirements = A cluster must meet all of them. CPU, memory and storage follow from the manifests.
+draft-offered = Offered by { $clusters }: { $values }
 draft-baseline = the pods do not meet "restricted"; a cluster must allow this
 draft-sources = Paths are relative to this file. Names below depend on these sources: after a change, compare with a new draft.
 draft-suite = installed in this order

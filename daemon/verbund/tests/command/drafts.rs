@@ -174,7 +174,10 @@ fn chart_gets_from_its_draft_to_a_passed_drill() {
     let mut text = anna("plan --draft chart").expect(0).out;
     contains(
         &text,
-        &["organisation: dataport", "# nord-1, sued-1: internal, normal, internal, production"],
+        &[
+            "organisation: dataport",
+            "# Offered by nord-1, sued-1: internal, normal, internal, production",
+        ],
     );
     for (field, value) in REQUIREMENTS {
         text = text.replace(&format!("{field}: TODO"), &format!("{field}: {value}"));

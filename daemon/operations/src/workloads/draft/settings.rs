@@ -42,7 +42,7 @@ pub(super) fn requirements(out: &mut Writer, known: &Known, level: Level) {
     }
     for (values, clusters) in offers.into_iter().take(MAX_OFFERS) {
         let clusters = some_of(clusters).unwrap_or_default();
-        out.comment(1, &format!("{clusters}: {}", values.join(", ")));
+        out.comment(1, &t!("draft-offered", clusters = clusters, values = values.join(", ")));
     }
 
     out.line(1, "requirements:");
