@@ -88,6 +88,22 @@ pub fn state(copy: &PlacedCopy, silences: &Silences) -> String {
     }
 }
 
+/// Returns true if a workload's only copy is stopping, and no cluster fits for the next one.
+#[must_use]
+pub fn stops_without_successor(placement: &Placement) -> bool {
+    // The planner reserves the next place before it waits for the old copy.
+    matches!(placement.waiting, Some(Waiting::Fence { .. })) && placement.copies.len() == 1
+}
+
+/// Describes what a workload would wait for after a plan.
+#[must_use]
+pub fn planned_waiting(placement: &Placement) -> Option<String> {
+    if stops_without_successor(placement) {
+        return Some(t!("plan-stops", workload = placement.workload.as_str()));
+    }
+    placement.waiting.as_ref().map(waiting)
+}
+
 /// Describes what a workload waits for.
 #[must_use]
 pub fn waiting(waiting: &Waiting) -> String {

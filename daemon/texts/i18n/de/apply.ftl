@@ -73,6 +73,7 @@ document-unit = { $name } prüfen: { $field } ist nur { $found } { $unit }.
 plan-apply = Genau diesen Plan anwenden mit: { $command }
 plan-each-alone = Jedes Fachverfahren ist für sich geplant, ohne die Kapazität, die die anderen belegen werden.
 plan-id = Plan { $id } (Log-Index { $index })
+plan-stops = kein Cluster passt: { $workload } stoppt und läuft danach nirgends
 plan-no-standby = kein Cluster passt für den Standby
 plan-nothing = die Datei enthält kein Fachverfahren
 plan-server-older = der Daemon dieses Standorts ist zu alt, um API-Server zu fragen. Ihn aktualisieren oder --server weglassen

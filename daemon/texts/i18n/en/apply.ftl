@@ -73,6 +73,7 @@ document-unit = Check { $name }: { $field } is only { $found } { $unit }.
 plan-apply = To apply exactly this plan, run: { $command }
 plan-each-alone = Each workload is planned by itself, without the capacity that the others will use.
 plan-id = plan { $id } (log index { $index })
+plan-stops = no cluster fits: { $workload } stops, and then runs nowhere
 plan-no-standby = no cluster fits for the standby
 plan-nothing = there is no workload in the file
 plan-server-older = this site's daemon is too old to ask API servers. Update it, or leave out --server

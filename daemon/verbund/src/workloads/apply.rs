@@ -263,14 +263,15 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
             placing::placement(client, only).await.map(Vec::from_iter)
         }
         Some(_) => {
-            let read = client.list_some(Kind::Placement, "status.waiting=notPlaceable", &[]).await;
+            let read = client.list_some(Kind::Placement, "status.waiting!=null", &[]).await;
             read.and_then(|read| read.value.iter().map(from_resource).collect())
         }
     };
     let placements = placements.unwrap_or_default();
 
     let is_unplaced = |one: &&Placement| {
-        one.waiting == Some(Waiting::NotPlaceable) && applied.contains(&one.workload)
+        (one.waiting == Some(Waiting::NotPlaceable) || placing::stops_without_successor(one))
+            && applied.contains(&one.workload)
     };
     for one in placements.iter().filter(is_unplaced) {
         let workload = one.workload.to_string();

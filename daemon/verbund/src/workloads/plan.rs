@@ -148,6 +148,7 @@ fn value(one: &Planned) -> Value {
 
 fn not_placeable(dry: &DryRun) -> bool {
     dry.plan.placement.waiting == Some(Waiting::NotPlaceable)
+        || placing::stops_without_successor(&dry.plan.placement)
         || dry.plan.placement.waiting.is_none() && dry.plan.report.lacks.contains(&Lack::Active)
 }
 
@@ -188,8 +189,8 @@ fn screen(one: &Planned, paint: Paint) -> String {
         text += &format!("  {row}\n");
     }
 
-    if let Some(waiting) = &dry.plan.placement.waiting {
-        text += &format!("  {}\n", paint.paint(Tone::Bad, &placing::waiting(waiting)));
+    if let Some(waiting) = placing::planned_waiting(&dry.plan.placement) {
+        text += &format!("  {}\n", paint.paint(Tone::Bad, &waiting));
     }
     if dry.plan.report.lacks.contains(&Lack::Standby) {
         text += &format!("  {}\n", paint.paint(Tone::Warning, &t!("plan-no-standby")));

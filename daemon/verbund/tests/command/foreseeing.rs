@@ -183,3 +183,23 @@ fn drain_warns_of_the_lost_standby(scene: &Scene) {
     let _mitte = scene.agent("mitte-1", &TestCluster::new("192.0.2.3", false));
     assert!(!drain("").all().contains(warning), "{}", drain("").all());
 }
+
+#[test]
+#[ignore = "system: make test-system"]
+fn change_that_stops_the_only_copy_gets_a_warning() {
+    let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", false));
+    let _agent = scene.agent("nord-1", &nord);
+    let mut spec = workload(&[]);
+    let file = scene.document("Workload", "fach", &spec);
+    scene.run("anna", &format!("apply -f {file} --wait")).expect(0);
+
+    spec["requirements"]["stage"] = json!("test");
+    scene.document("Workload", "fach", &spec);
+    let plan = scene.run("anna", &format!("plan -f {file}")).expect(6);
+    has(&plan, &["fach stops, and then runs nowhere"]);
+    assert!(!plan.out.contains("verbund apply"), "{}", plan.out);
+
+    let other = scene.document("Workload", "other", &workload(&[]));
+    let applied = scene.run("anna", &format!("apply -f {other} -f {file}")).expect(0);
+    has(&applied, &["no cluster fits. To see why, run: verbund why fach"]);
+}

@@ -240,7 +240,7 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let name = planned.workload.name.to_string();
     let after = &planned.dry.plan.placement;
     let places = workloads::places(t!("page-runs"), planned.before.as_ref(), after);
-    let waiting = after.waiting.as_ref().map(placing::waiting);
+    let waiting = placing::planned_waiting(after);
     let closed = planned.dry.closed.as_ref().map(verbund_errors::refusal);
     let warnings = waiting
         .into_iter()
