@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use data_encoding::BASE64;
-use serde_json::json;
+use serde_json::{Value, json};
 use verbund_agent_core::ObjectKey;
 use verbund_kit::{Said, helm, until_true};
 
@@ -21,7 +21,7 @@ struct Chart {
     _agent: RunningAgent,
     cluster: Arc<TestCluster>,
     scene: Scene,
-    rto: u32,
+    spec: Value,
 }
 
 impl Chart {
@@ -30,7 +30,10 @@ impl Chart {
         std::fs::create_dir_all(scene.cli.path("chart/templates")).unwrap();
         let about = "{apiVersion: v2, name: fach, version: 1.0.0}";
         std::fs::write(scene.cli.path("chart/Chart.yaml"), about).unwrap();
-        Self { _agent: scene.agent("nord-1", &cluster), cluster, scene, rto: 0 }
+
+        let mut spec = workload(&[]);
+        (spec["chart"], spec["standby"]) = (json!({ "path": "chart" }), json!(null));
+        Self { _agent: scene.agent("nord-1", &cluster), cluster, scene, spec }
     }
 
     /// Gives the chart a Secret with these keys, and a ConfigMap with this text.
@@ -45,10 +48,7 @@ impl Chart {
     }
 
     fn run(&self, command: &str) -> Said {
-        let mut spec = workload(&[]);
-        (spec["chart"], spec["standby"]) = (json!({ "path": "chart" }), json!(null));
-        spec["rto"] = json!(self.rto);
-        let file = self.scene.document("Workload", "fach", &spec);
+        let file = self.scene.document("Workload", "fach", &self.spec);
 
         let words = format!("--lang en --context anna {command} -f {file}");
         let mut command = self.scene.cli.command(&words.split(' ').collect::<Vec<_>>());
@@ -147,7 +147,9 @@ fn setting_beside_a_password_is_never_dropped_silently() {
 #[ignore = "system: make test-system"]
 fn checksum_of_a_generated_value_changes_only_with_the_objects() {
     let mut chart = Chart::new();
-    let checksum = "'{{ sha256sum $password }}'";
+    let checksum = "'{{ .Values.checksum | default (sha256sum $password) }}'";
+    chart.write(&[PASSWORD, "user: {{ .Values.user }}"], checksum);
+
     let apply = |chart: &Chart, command: &str| {
         chart.run(&format!("{command} --wait")).expect(0);
 
@@ -158,20 +160,20 @@ fn checksum_of_a_generated_value_changes_only_with_the_objects() {
         text.unwrap()
     };
 
-    chart.write(&[PASSWORD, "user: a"], checksum);
+    chart.spec["chart"]["values"] = json!({ "user": "a" });
     let first = apply(&chart, "apply");
 
-    chart.rto = 300;
+    chart.spec["rto"] = json!(300);
     assert_eq!(apply(&chart, "apply"), first);
 
-    chart.write(&[PASSWORD, "user: b"], checksum);
+    chart.spec["chart"]["values"] = json!({ "user": "b" });
     let second = apply(&chart, "apply");
     assert_ne!(second, first);
 
     // Only the Secret changes, as if the command had been interrupted after sealing it.
-    chart.write(&[PASSWORD, "user: c"], &format!("'{second}'"));
+    chart.spec["chart"]["values"] = json!({ "user": "c", "checksum": second });
     assert_eq!(apply(&chart, "apply"), second);
-    chart.write(&[PASSWORD, "user: c"], checksum);
+    chart.spec["chart"]["values"] = json!({ "user": "c" });
     let third = apply(&chart, "apply");
     assert_ne!(third, second);
 
