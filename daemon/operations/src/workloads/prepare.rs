@@ -156,20 +156,9 @@ pub(super) async fn ready_from(
 
     let keys = generated.keys().cloned().collect();
     let stored = Stored::read(client, &name, now.as_ref(), &keys).await?;
-    let present = match &now {
-        Some(now) if how.plain_secrets => generated::unsealed(described, now),
-        _ => stored.keys(),
-    };
-    let mut remarks = Generated::of(described).check(&present, &how.renew)?;
+    let mut remarks = check_generated(client, described, how, now.as_ref(), &stored).await?;
     remarks.extend(clusters::unknown(client, &described.workload).await?);
     remarks.extend(pod_security::without_consent(client, &described.workload).await?);
-
-    let fresh = Generated::of(described).fresh(&present, &how.renew);
-    let is_new = now
-        .as_ref()
-        .is_none_or(|now| now.spec.manifests.is_empty() && now.spec.sealed_manifests.is_empty());
-    let keys = lost::Keys { fresh, present: &present, are_all_lost: is_new && !stored.has_any() };
-    remarks.extend(keys.check(client, &name).await?);
 
     for (name, old) in stored.kept(&how.renew) {
         workload.spec.sealed_manifests.insert(name.clone());
@@ -211,6 +200,36 @@ pub(super) async fn ready_from(
     keep(&mut workload, &volatile, now.as_ref(), scope);
     amounts::lower(client, described, now.as_ref(), &mut workload).await?;
     Ok(Ready { workload, now, version, secrets: names, bound, parts, kept, remarks })
+}
+
+/// Returns the notes about the values that a chart generates. Fails if they cannot be kept.
+async fn check_generated(
+    client: &Client,
+    described: &Described,
+    how: &SecretsAmong,
+    now: Option<&Workload>,
+    stored: &Stored,
+) -> Result<Vec<String>, Failure> {
+    let (name, generated) = (&described.workload.name, Generated::of(described));
+    let unsealed = now.map(|now| generated::unsealed(described, now)).unwrap_or_default();
+    let (present, other) = match now {
+        Some(now) if how.plain_secrets => (unsealed, stored::keys_in_use(client, now).await?),
+        _ => (stored.keys(), unsealed),
+    };
+    generated.check_switch(&other, &how.renew)?;
+    let mut notes = generated.check(&present, &how.renew)?;
+
+    let fresh = generated.fresh(&present, &how.renew);
+    let is_new =
+        now.is_none_or(|now| now.spec.manifests.is_empty() && now.spec.sealed_manifests.is_empty());
+    if !is_new && !fresh.is_empty() {
+        // The keys of a sealed Secret are hidden, so the key may have had a value of the user.
+        notes.push(t!("generated-new", workload = name.as_str(), keys = listed(&fresh)));
+    }
+
+    let keys = lost::Keys { fresh, present: &present, are_all_lost: is_new && !stored.has_any() };
+    notes.extend(keys.check(client, name).await?);
+    Ok(notes)
 }
 
 /// Returns false if [`Ready::seal`] has nothing to write for this workload.

@@ -125,6 +125,9 @@ generated-lines = { $workload }: { $key } enthält feste Zeilen neben einem Wert
 generated-shared = { $workload }: Der neue Wert von { $key } würde nicht zum behaltenen Wert von { $kept } passen, weil das Chart sie gemeinsam erzeugt. --renew-secrets=SECRET.KEY für jeden davon ersetzt sie gemeinsam
 generated-outside = { $workload }: { $object } enthält in { $field } den erzeugten Wert von { $key }. Dort könnte ihn jedes Mitglied lesen, und nach der nächsten Änderung wiche er vom behaltenen Wert ab
 generated-remedy = Den Wert in den Werten des Charts setzen, damit das Chart ihn nicht erzeugt. Verwendet das Fachverfahren ihn schon, steht er im Secret in seinem Cluster.
+generated-new = { $workload }: Diese Einträge bekommen neu erzeugte Werte: { $keys }. Stand einer davon bisher in den Werten des Charts, ihn dort wieder setzen, denn eine Datenbank erwartet ihn weiterhin.
+generated-switched = { $workload }: --plain-secrets hinzuzufügen oder wegzulassen würde die erzeugten Werte von { $keys } ersetzen, die eine Datenbank vielleicht noch erwartet
+generated-switched-remedy = Um sie zu behalten, sie aus dem Secret im Cluster des Fachverfahrens lesen und in den Werten des Charts setzen. Mit --renew-secrets werden sie ersetzt.
 generated-lost = { $workload } hat auf { $clusters } aufbewahrte Daten, aber das Log enthält die erzeugten Werte von { $keys } nicht mehr. Neue würden die Passwörter überschreiben, die diese Daten öffnen
 generated-lost-remedy = Um die Daten zu verwenden, die Werte aus dem Secret in diesem Cluster lesen und in den Werten des Charts setzen. Um leer zu beginnen, zuerst ausführen: { $command }. Mit --renew-secrets werden die Werte trotzdem überschrieben.
 generated-lost-unasked = Falls es aufbewahrte Daten gibt, öffnen die neuen Werte von { $keys } sie nicht ({ $reason }).

@@ -125,6 +125,9 @@ generated-lines = { $workload }: { $key } has fixed lines beside a value that th
 generated-shared = { $workload }: the new value of { $key } would not match the kept value of { $kept }, because the chart generates them together. --renew-secrets=SECRET.KEY for each of them replaces them together
 generated-outside = { $workload }: { $object } has the generated value of { $key } in { $field }. Every member could read it there, and it would differ from the kept value after the next change
 generated-remedy = Set the value in the chart's values, so that the chart does not generate it. If the workload already uses it, take it from the Secret in its cluster.
+generated-new = { $workload }: these keys get new generated values: { $keys }. If the chart's values set one of them before, set it again, because a database still expects it.
+generated-switched = { $workload }: adding or leaving out --plain-secrets would replace the generated values of { $keys }, which a database may still expect
+generated-switched-remedy = To keep them, read them from the Secret in the workload's cluster, and set them in the chart's values. To replace them, add --renew-secrets.
 generated-lost = { $workload } has kept data on { $clusters }, but the log no longer has the generated values of { $keys }. New ones would overwrite the passwords that open this data
 generated-lost-remedy = To use the data, read the values from the Secret in that cluster, and set them in the chart's values. To start empty, first run: { $command }. To overwrite the values anyway, add --renew-secrets.
 generated-lost-unasked = The new values of { $keys } will not open kept data, if there is any ({ $reason }).

@@ -89,7 +89,7 @@ fn keys_with_the_same_password_never_differ() {
 
     // A new key with a value of its own is accepted.
     chart.write(&[PASSWORD, TOKEN, "salt: {{ randAlpha 16 }}"], "a");
-    chart.run("apply").expect(0);
+    chart.says("apply", 0, "get new generated values: db.salt, db.token.");
     let second = chart.secret(|found| found.contains_key("token"));
     assert_eq!(second["password"], first["password"]);
 
@@ -123,10 +123,10 @@ fn keys_with_the_same_password_never_differ() {
 #[test]
 #[ignore = "system: make test-system"]
 fn setting_beside_a_password_is_never_dropped_silently() {
-    let chart = Chart::new();
     let file = |level: &str| format!("file: \"level={level}\\npassword={{{{ $password }}}}\"");
 
     for apply in ["apply", "apply --plain-secrets"] {
+        let chart = Chart::new();
         chart.write(&[&file("info")], "a");
         chart.says(apply, 1, "db.file has fixed lines");
 
@@ -140,6 +140,26 @@ fn setting_beside_a_password_is_never_dropped_silently() {
         chart.run(&format!("{apply} --renew-secrets=db.file")).expect(0);
         let after = chart.secret(|found| found["file"].starts_with("level=debug\n"));
         assert_eq!(after["token"], before["token"]);
+    }
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn switch_between_sealed_and_plain_replaces_no_password_unasked() {
+    let chart = Chart::new();
+    chart.write(&[PASSWORD], "a");
+    chart.run("apply --wait").expect(0);
+
+    // The last switch finds the first password still sealed, which must not return either.
+    for apply in ["apply --wait --plain-secrets", "apply --wait"] {
+        let before = chart.secret(|_| true);
+        chart.says(apply, 1, "would replace the generated values of db.password");
+        assert_eq!(chart.secret(|_| true), before);
+
+        chart.run(&format!("{apply} --renew-secrets")).expect(0);
+        let renewed = chart.secret(|found| *found != before);
+        chart.says(apply, 0, "unchanged");
+        assert_eq!(chart.secret(|_| true), renewed);
     }
 }
 

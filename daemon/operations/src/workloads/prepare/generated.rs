@@ -146,6 +146,23 @@ impl<'a> Generated<'a> {
         names.filter(|name| !existing.contains(name) && !renew.covers(name)).collect()
     }
 
+    /// Fails if a value in use would be replaced, because `--plain-secrets` was added or left out.
+    /// `other` has the keys whose values the workload has in the form that it leaves.
+    pub(super) fn check_switch(
+        &self,
+        other: &BTreeSet<String>,
+        renew: &Renew,
+    ) -> Result<(), Failure> {
+        let mut replaced = self.fresh(&BTreeSet::new(), renew);
+        replaced.retain(|name| other.contains(name));
+        if replaced.is_empty() {
+            return Ok(());
+        }
+
+        let problem = t!("generated-switched", workload = self.workload, keys = listed(replaced));
+        Err(Failure::new(problem).remedy(t!("generated-switched-remedy")))
+    }
+
     /// Returns the notes about kept values. `existing` has the keys that already have a value. Fails
     /// if the result would differ from each rendering of the chart, or would publish a secret.
     pub(super) fn check(

@@ -9,6 +9,7 @@ use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::{SecretName, WorkloadName};
 
 use super::{GENERATED, Old, Renew, existing};
+use crate::workloads::secret::find;
 
 pub(super) struct Stored {
     /// The secret whose value counts, for each key that a chart generates and that has one.
@@ -26,7 +27,7 @@ impl Stored {
     ) -> Result<Self, Failure> {
         let mut all = Vec::new();
         let mut used = now.map(|now| now.spec.sealed_manifests.clone()).unwrap_or_default();
-        used.retain(|name| !keys.is_empty() && name.as_str().starts_with(GENERATED));
+        used.retain(|name| !keys.is_empty() && is_generated(name));
         for name in &used {
             all.extend(existing(client, workload, name.to_string()).await?.1);
         }
@@ -124,6 +125,23 @@ impl Stored {
             }
         }
     }
+}
+
+/// Returns the generated keys that the sealed secrets of a workload have.
+pub(super) async fn keys_in_use(
+    client: &Client,
+    now: &Workload,
+) -> Result<BTreeSet<String>, Failure> {
+    let mut keys = BTreeSet::new();
+    for name in now.spec.sealed_manifests.iter().filter(|name| is_generated(name)) {
+        let found = find(client, &now.name, name).await?;
+        keys.extend(found.into_iter().flat_map(|(_, secret)| secret.sealed.keys));
+    }
+    Ok(keys)
+}
+
+fn is_generated(name: &SecretName) -> bool {
+    name.as_str().starts_with(GENERATED)
 }
 
 #[cfg(test)]
