@@ -219,7 +219,7 @@ fn object(
         // Immutable objects are not recreated when a secret changes, because a Job would run again.
         if !copy.secrets.is_empty() && !pods::is_immutable(&key.kind) {
             template["metadata"]["annotations"][names::SECRETS] =
-                secret::stamps(&copy.secrets).into();
+                secret::stamps(copy.secrets.iter()).into();
         }
     }
 

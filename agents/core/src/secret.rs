@@ -190,9 +190,9 @@ pub fn in_data(kind: &ApiKind, body: &mut Value) {
 /// Returns the stamps of all secrets. Pod templates contain them, so that pods are replaced when a
 /// secret changes, and read the new values.
 #[must_use]
-pub fn stamps(secrets: &[DesiredSecret]) -> String {
+pub fn stamps<'a>(secrets: impl IntoIterator<Item = &'a DesiredSecret>) -> String {
     let all: Vec<String> =
-        secrets.iter().map(|secret| format!("{}={}", secret.name, secret.stamp)).collect();
+        secrets.into_iter().map(|secret| format!("{}={}", secret.name, secret.stamp)).collect();
     all.join(",")
 }
 

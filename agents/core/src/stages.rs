@@ -95,12 +95,16 @@ impl Stages {
             found.entry(stage.name.clone()).or_insert((stage, Vec::new())).1.push(digest(body));
         }
 
+        // A machine that has not sealed the database's CA before seals the same one again.
+        let authority = copy.database.as_ref().and_then(|database| database.data.authority());
+        let stamps =
+            secret::stamps(copy.secrets.iter().filter(|one| Some(&one.name) != authority.as_ref()));
+
         let is_half_applied = marks[0] != marks[1];
         let stage = |(name, (stage, mut digests)): (String, (Stage, Vec<[u8; 32]>))| {
             digests.sort_unstable();
             let all = Sha256::new().chain_update(digests.concat());
-            let release =
-                HEXLOWER.encode(&all.chain_update(secret::stamps(&copy.secrets)).finalize());
+            let release = HEXLOWER.encode(&all.chain_update(&stamps).finalize());
             (name, Arc::new(Stage { release, attempt: attempt.clone(), is_half_applied, ..stage }))
         };
         Self(found.into_iter().map(stage).collect())

@@ -41,6 +41,8 @@ pub(super) struct Released {
     /// True unless an earlier release has finished.
     pub(super) installs: bool,
     pub(super) step: Step,
+    /// True if it had finished before an activation repeated some of its hooks.
+    pub(super) had_finished: bool,
     /// The hooks that have succeeded, by [`hook_id`].
     pub(super) done: BTreeMap<String, Done>,
 }
@@ -128,6 +130,7 @@ impl Record {
                 !(std::mem::take(&mut done.has_uncopied_rows) && lacks_rows || lacks_files)
             });
             if stage.done.len() < before {
+                stage.had_finished |= stage.step == Step::Finished;
                 stage.step = stage.step.min(Step::Started);
             }
         }
@@ -166,8 +169,9 @@ impl Released {
         Self {
             release: stage.release.clone(),
             number: self.number.wrapping_add(1),
-            installs: self.installs && self.step != Step::Finished,
+            installs: self.installs && self.step != Step::Finished && !self.had_finished,
             step: Step::Waiting,
+            had_finished: false,
             done: self.done,
         }
     }

@@ -9,7 +9,7 @@ use verbund_model::resource::{FileGap, Mode, Postgres, ReplicaState, Replication
 
 use self::scene::Scene;
 use super::*;
-use crate::desired::{DesiredDatabase, Release};
+use crate::desired::{DesiredDatabase, DesiredSecret, Release, SecretContent};
 use crate::pod_security::Level;
 
 const PRE: &str = "pre-install,pre-upgrade";
@@ -373,6 +373,23 @@ fn release_after_a_failed_installation_installs() {
 }
 
 #[test]
+fn release_after_a_repeated_install_hook_upgrades() {
+    let bodies = |number| {
+        let migrate = hook(&format!("migrate:{number}"), "pre-upgrade");
+        vec![application(&format!("web:{number}")), hook("seed", "post-install"), migrate]
+    };
+    let mut other = Scene::running(&bodies(1)).fail_over();
+    other.copy.data = copies::with_claim(DesiredRole::Active, 2).data;
+    let gap = FileGap { cluster: "alpha".parse().unwrap(), since: Some(99_000), until: 300_000 };
+    copies::log(&mut other.copy).gap = Some(gap);
+    other.failing.push("seed");
+    other.settle();
+
+    other.want(&bodies(2)).settle();
+    assert_eq!(other.started, ["seed", "migrate:2"]);
+}
+
+#[test]
 fn hook_that_fencing_has_stopped_runs_again() {
     let by_agent: fn(&mut Scene) = |scene| {
         scene.given = LOST;
@@ -603,6 +620,26 @@ fn generated_value_alone_is_not_a_release() {
     };
     let mut scene = Scene::running(&bodies("a"));
     assert_eq!((scene.want(&bodies("b")).settle(), scene.started.len()), (CopyPhase::Ready, 0));
+}
+
+#[test]
+fn new_values_of_a_secret_are_a_release_except_for_the_database_ca() {
+    for (name, hooks) in [("mail", 2), ("db-sites-ca", 0)] {
+        let sealed = |stamp: &str| DesiredSecret {
+            name: name.parse().unwrap(),
+            stamp: stamp.to_owned(),
+            content: SecretContent::Opened { data: [].into() },
+        };
+        let mut scene = Scene::new(EXCLUSIVE, &version(1));
+        scene.copy.database = Some(replicated(database::log("alpha", "beta")));
+        scene.copy.secrets = [sealed("1-1")].into();
+        scene.settle();
+        assert_eq!(std::mem::take(&mut scene.succeeded).len(), 2);
+
+        scene.copy.secrets = [sealed("1-2")].into();
+        scene.settle();
+        assert_eq!(scene.succeeded.len(), hooks, "{name}");
+    }
 }
 
 #[test]
