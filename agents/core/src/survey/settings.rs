@@ -49,12 +49,20 @@ impl<'a> Pod<'a> {
                 }
                 items(&container["envFrom"]).for_each(|source| add(&source[of_all], None));
             }
-            for volume in items(&self.spec["volumes"]) {
+            for volume in self.mounted_volumes() {
                 let sources = items(&volume["projected"]["sources"]).chain([volume]);
                 sources.for_each(|source| add(&source[of_volume], None));
             }
         }
         all
+    }
+
+    /// Returns the volumes that a container mounts. The kubelet ignores the others.
+    fn mounted_volumes(&self) -> impl Iterator<Item = &'a Value> {
+        items(&self.spec["volumes"]).filter(|volume| {
+            let mut mounts = self.containers().flat_map(|one| items(&one["volumeMounts"]));
+            mounts.any(|mount| mount["name"] == volume["name"])
+        })
     }
 }
 

@@ -85,11 +85,26 @@ fn sqlite_in_a_secret_is_found_unless_the_claim_has_only_files() {
     let volumes = json!([{ "name": "c", "secret": { "secretName": "config" } }]);
     let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "config" },
         "stringData": { "database": "DB_TYPE=sqlite3" } });
-    let mut all = [with(set("git", 1), "volumes", volumes), secret];
-    assert_eq!(content(&all), Content::Sqlite);
+    let pods = with(set("git", 1), "volumeMounts", json!([{ "name": "data" }, { "name": "c" }]));
+    let mut all = [with(pods, "volumes", volumes), secret];
+    assert_eq!(content(&all), Content::Embedded);
 
     all[0]["metadata"]["annotations"] = json!({ "verbund.de/data": "files" });
     assert!(matches!(content(&all), Content::Files(_)));
+}
+
+#[test]
+fn embedded_database_is_found_by_its_setting_or_its_program() {
+    for (image, name, value, is_embedded) in [
+        ("wiki", "DB_TYPE", "h2", true),
+        ("wiki", "URL", "jdbc:h2:file:/data/wiki", true),
+        ("wiki", "ALPN", "h2", false),
+        ("grafana/grafana:13", "DATA_SOURCE", "postgres", true),
+        ("grafana/grafana:13", "GF_DATABASE_TYPE", "postgres", false),
+    ] {
+        let pods = with(set(image, 1), "env", json!([{ "name": name, "value": value }]));
+        assert_eq!(content(&[pods]) == Content::Embedded, is_embedded, "{image} {name}");
+    }
 }
 
 #[test]
@@ -202,6 +217,15 @@ fn optional_secrets_and_those_of_idle_pods_are_not_missing() {
 
     let all = [with(deployment("other"), "envFrom", optional), idle];
     assert!(Survey::new("kfz", &all).missing_secrets(None).is_empty());
+}
+
+#[test]
+fn secret_of_a_volume_is_missing_only_if_a_container_mounts_it() {
+    let volumes = ["a", "b"].map(|name| json!({ "name": name, "secret": { "secretName": name } }));
+    let pods = with(deployment("web"), "volumeMounts", json!([{ "name": "a" }]));
+
+    let all = [with(pods, "volumes", json!(volumes))];
+    assert_eq!(Survey::new("kfz", &all).missing_secrets(None), [("a", Creator::Owner)].into());
 }
 
 #[test]

@@ -16,6 +16,8 @@ const POSTGRES: &str = "postgres postgis pgdata timescale";
 /// Queues, object stores and indexes that `apply` does not take for a database.
 const STORES: &str = "zeebe nats jetstream activemq artemis pulsar redpanda minio seaweed garage \
     rustfs meilisearch typesense qdrant milvus weaviate manticore dragonfly ferretdb";
+/// Programs that keep a database in their volume by default, without any setting that shows it.
+const EMBEDDING: &str = "grafana vaultwarden metabase uptime-kuma";
 
 /// A claim, a claim template, or a custom resource with storage.
 #[derive(Debug, PartialEq, Eq)]
@@ -32,8 +34,8 @@ pub enum Content {
     CloudNativePg(String),
     /// PostgreSQL without an operator.
     Postgres,
-    /// Files beside a database of SQLite.
-    Sqlite,
+    /// Files beside a database without a server, such as SQLite or H2.
+    Embedded,
     /// Another database, a queue, an object store or an index.
     Store,
     /// The volumes of another operator.
@@ -95,20 +97,12 @@ impl<'a> Survey<'a> {
 
         let mut users: Vec<&Pod<'a>> = self.pods.iter().filter(|pod| mounts(pod, claim)).collect();
         users.sort_by_key(|pod| pod.is_job());
-        let has_sqlite = |pod: &&Pod<'a>| {
-            let names_it = |value: &str| value.starts_with("sqlite") || value.contains(":sqlite:");
-            self.settings(pod).iter().any(|setting| names_it(&setting.value.to_lowercase()))
-        };
         let has_files = object["metadata"]["annotations"][names::DATA] == FILES;
 
         match find(claim, manifests) {
             Err(Unusable::Missing { .. }) => Content::Missing,
             _ if looks_like(POSTGRES, claim, all) => Content::Postgres,
-            _ if looks_like("sqlite", claim, all)
-                || (!has_files && users.iter().any(has_sqlite)) =>
-            {
-                Content::Sqlite
-            }
+            _ if !has_files && self.has_embedded_database(claim, &users) => Content::Embedded,
             _ if is_suspected(claim, all) || looks_like(STORES, claim, all) => Content::Store,
             Err(_) => Content::Unusable,
             // The standby would never be current, because the claim does not come to exist.
@@ -130,6 +124,25 @@ impl<'a> Survey<'a> {
                 Content::Files(Files { entries, unknown_user })
             }
         }
+    }
+
+    /// Returns true if the pods that use a claim seem to keep a database without a server in it.
+    fn has_embedded_database(&self, claim: &str, users: &[&Pod<'a>]) -> bool {
+        let (mut is_named, mut has_server) = (false, false);
+        for setting in users.iter().flat_map(|pod| self.settings(pod)) {
+            let (key, value) = (setting.key.to_lowercase(), setting.value.to_lowercase());
+            let is_of_database = key.contains("database") || key.contains("db_");
+            let starts = |names: &[&str]| names.iter().any(|name| value.starts_with(name));
+
+            is_named |= starts(&["sqlite", "jdbc:h2:"])
+                || value.contains(":sqlite:")
+                || (is_of_database && value == "h2");
+            has_server |= is_of_database && starts(&["postgres", "mysql", "mariadb"]);
+        }
+
+        is_named
+            || looks_like("sqlite", claim, self.objects)
+            || (!has_server && looks_like(EMBEDDING, claim, self.objects))
     }
 }
 

@@ -141,12 +141,14 @@ mod tests {
     #[test]
     fn needed_objects_are_missing_until_the_workload_provides_them() {
         let volumes = json!([
-            { "secret": { "secretName": "smtp" } },
-            { "configMap": { "name": "settings" } },
-            { "configMap": { "name": "theme", "optional": true } },
-            { "configMap": { "name": "kube-root-ca.crt" } },
+            { "name": "a", "secret": { "secretName": "smtp" } },
+            { "name": "b", "configMap": { "name": "settings" } },
+            { "name": "c", "configMap": { "name": "theme", "optional": true } },
+            { "name": "d", "configMap": { "name": "kube-root-ca.crt" } },
         ]);
-        let pod = json!({ "apiVersion": "v1", "kind": "Pod", "spec": { "volumes": volumes } });
+        let mounts = ["a", "b", "c", "d"].map(|name| json!({ "name": name }));
+        let spec = json!({ "containers": [{ "volumeMounts": mounts }], "volumes": volumes });
+        let pod = json!({ "apiVersion": "v1", "kind": "Pod", "spec": spec });
         let map =
             json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "settings" } });
         let (mut workload, objects) = (workload(&[]), [pod, map]);

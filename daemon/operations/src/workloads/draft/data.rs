@@ -109,7 +109,8 @@ impl<'a> DataPlan<'a> {
             CLUSTER.iter().for_each(|line| out.line(1, &format!("#     {line}")));
         }
         let others = [
-            named(|one| *one == Content::Sqlite).map(|all| t!("draft-staying-sqlite", names = all)),
+            named(|one| *one == Content::Embedded)
+                .map(|all| t!("draft-staying-embedded", names = all)),
             named(|one| *one == Content::Store).map(|all| t!("draft-staying-store", names = all)),
             named(|one| matches!(one, Content::CloudNativePg(_)))
                 .map(|all| t!("draft-staying-second", names = all)),
