@@ -110,6 +110,8 @@ pub enum Risk {
     DrillHidesDamage(String),
     /// The target lacks a class that the manifests need.
     MissingClass(ClusterName, MissingClass),
+    /// The last version is not ready, for this reason. An earlier one may still serve.
+    VersionNotReady(String),
     /// The workload demands a standby, and has none afterwards.
     NoStandby(WorkloadName),
 }
@@ -126,6 +128,7 @@ impl action::Risk for Risk {
             Self::SealedManifests(_)
             | Self::UncheckedVolumes(_)
             | Self::MissingClass(..)
+            | Self::VersionNotReady(_)
             | Self::DamagedDatabase(_)
             | Self::DrillHidesDamage(_)
             | Self::KeptFilesStay { .. }
@@ -153,6 +156,7 @@ impl action::Risk for Risk {
                 t!("volumes-database-drill", claims = claims.as_str())
             }
             Self::MissingClass(cluster, class) => class.text(cluster.as_str()),
+            Self::VersionNotReady(reason) => t!("move-not-ready", reason = reason.as_str()),
             Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
         }
     }
@@ -278,6 +282,7 @@ impl Preview {
             risks.extend(suspected.map(Risk::DrillHidesDamage));
         }
 
+        risks.extend(facts.not_ready.map(Risk::VersionNotReady));
         risks.extend(facts.volumes.missing.map(Risk::MissingVolumes));
         risks.extend(facts.volumes.unchecked.into_iter().map(Risk::UncheckedVolumes));
         risks.extend(volumes::unseen(workload).map(Risk::SealedManifests));

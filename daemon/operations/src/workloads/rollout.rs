@@ -221,6 +221,20 @@ pub(super) async fn too_old(
         .collect())
 }
 
+/// Returns why the last version is not ready in a cluster. `None` if it is, or if that is unknown.
+pub(super) async fn why_not_ready(
+    client: &Client,
+    name: &WorkloadName,
+    cluster: &ClusterName,
+) -> Option<String> {
+    let Ok(Heard::Progress(progress)) = ask(client, name, cluster).await else { return None };
+
+    match progress.phase {
+        CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => Some(reason),
+        CopyPhase::Pending | CopyPhase::Ready => None,
+    }
+}
+
 pub(super) fn needs_update(name: &WorkloadName, clusters: &[ClusterName]) -> Failure {
     Failure::new(t!("rollout-too-old", workload = name.as_str(), clusters = listed(clusters)))
         .remedy(t!("rollout-too-old-remedy"))

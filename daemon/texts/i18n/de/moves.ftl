@@ -52,6 +52,7 @@ unconfirmed-reported = Er meldete zuletzt: { $reason }
 unconfirmed-stopping = Die Kopie auf { $cluster } (Epoche { $epoch }) stoppt seit { $since }. Ihr Agent hat die Quittung noch nicht signiert.
 move-overlaps = Die neue Kopie startet, bevor die alte stoppt. Kurz laufen beide.
 move-standby = Danach liegt sein Standby auf { $cluster }.
+move-not-ready = Die zuletzt angewendete Version ist nicht bereit ({ $reason }). Die neue Kopie startet mit dieser Version, auch wenn noch eine frühere antwortet. Ist sie fehlerhaft, zuerst eine funktionierende Version anwenden.
 move-no-standby = Danach hat { $workload } keinen Standby, weil kein Cluster passt.
 drill-stops-first = Die alte Kopie hat { $stop } zum Stoppen. Dann startet der Standby.
 drill-starts-first = Der Standby startet. Dann hat die alte Kopie { $stop } zum Stoppen.

@@ -52,6 +52,7 @@ unconfirmed-reported = It last reported: { $reason }
 unconfirmed-stopping = The copy on { $cluster } (epoch { $epoch }) has been stopping since { $since }. Its agent has not signed the receipt yet.
 move-overlaps = The new copy starts before the old one stops. Both run for a moment.
 move-standby = Afterwards its standby is on { $cluster }.
+move-not-ready = The last applied version is not ready ({ $reason }). The new copy starts with this version, even if an earlier one still answers. If it is broken, apply a working version first.
 move-no-standby = Afterwards { $workload } has no standby, because no cluster fits.
 drill-stops-first = The old copy has { $stop } to stop. Then the standby starts.
 drill-starts-first = The standby starts. Then the old copy has { $stop } to stop.

@@ -203,3 +203,26 @@ fn change_that_stops_the_only_copy_gets_a_warning() {
     let applied = scene.run("anna", &format!("apply -f {other} -f {file}")).expect(0);
     has(&applied, &["no cluster fits. To see why, run: verbund why fach"]);
 }
+
+#[test]
+#[ignore = "system: make test-system"]
+fn drill_warns_while_the_last_version_is_not_ready() {
+    let scene = Scene::new();
+    let clusters = ["192.0.2.1", "192.0.2.2"].map(|address| TestCluster::new(address, false));
+    let _agents = [scene.agent("nord-1", &clusters[0]), scene.agent("sued-1", &clusters[1])];
+    let apply = |script: &str, options: &str| {
+        let mut spec = workload(&[]);
+        spec["manifests"][0]["spec"]["template"]["metadata"]["annotations"] =
+            json!({ "verbund.de/simulate": script });
+        let file = scene.document("Workload", "fach", &spec);
+        scene.run("anna", &format!("apply -f {file}{options}")).expect(0);
+    };
+    let warns = |said: &Said| said.all().contains("The last applied version is not ready");
+
+    apply("start=1", " --wait");
+    apply("crash", "");
+    scene.until("drill fach --dry-run", warns);
+
+    apply("start=2", " --wait");
+    scene.until("drill fach --dry-run", |said| said.code == 0 && !warns(said));
+}

@@ -19,7 +19,7 @@ use crate::workloads::database::{self, Successor};
 use crate::workloads::files::{self, Arrived, overview};
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::volumes::Moving;
-use crate::workloads::why;
+use crate::workloads::{rollout, why};
 
 pub(super) struct Facts {
     pub before: PlacedWorkload,
@@ -36,6 +36,8 @@ pub(super) struct Facts {
     pub volumes: Moving,
     /// The kept files at the target, if the user wants them back.
     pub kept: Vec<KeptFiles>,
+    /// Why the last version is not ready in the cluster that a planned move leaves.
+    pub not_ready: Option<String>,
 }
 
 impl Facts {
@@ -66,6 +68,7 @@ impl Facts {
             destination,
             volumes,
             kept,
+            not_ready: None,
         })
     }
 
@@ -101,6 +104,11 @@ impl Facts {
         if let Some(target) = self.target() {
             // Only a warning depends on it, so it must not stop a failover.
             self.destination = client.named(Kind::Cluster, target.as_str()).await.ok().flatten();
+        }
+
+        // A failover must not wait for an agent. Of several copies, the others keep running.
+        if let ([only], false) = (&self.running[..], request.how == Move::Failover) {
+            self.not_ready = rollout::why_not_ready(client, name, only).await;
         }
 
         if let (true, Some(copy), Some(target)) = (request.kept_files, &self.copy, self.target())

@@ -42,6 +42,7 @@ fn facts() -> Facts {
         copy: None,
         arrived: Default::default(),
         kept: Vec::new(),
+        not_ready: None,
     }
 }
 
