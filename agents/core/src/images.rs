@@ -204,7 +204,7 @@ fn explain(container: &Value, image: &str, why: &str) -> String {
     let name = container["name"].as_str().unwrap_or_default();
     format!(
         "container {name} has no command, and the start command of its image {image} is unknown: {why}. The guard \
-         needs it; set the container's field command, or let the agent reach the registry"
+         needs it; set the container's field command, for a chart with spec.patches, or let the agent reach the registry"
     )
 }
 

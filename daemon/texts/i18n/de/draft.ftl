@@ -69,6 +69,7 @@ draft-postgres = ein Failover verliert keine Zeile
 draft-volumes = diese Claims enthalten wohl nur Dateien; nie eine laufende Datenbank nennen
 draft-copied = entstehen im Cluster
 draft-hooks = damit ein Failover die Hooks nicht erneut ausführt
+draft-no-volume = Es gibt kein Volume zu kopieren. Speichert die Anwendung Dateien, schalten Sie die Persistenz in ihren Werten ein und entwerfen Sie neu.
 draft-staying = Diese Daten werden nicht kopiert, ein Failover oder eine Übung startet also ohne sie:
 draft-staying-postgres = - { $names }: PostgreSQL. Mit CloudNativePG verliert ein Failover keine Zeile. Schalten Sie die Datenbank des Charts ab und nennen Sie in seinen Werten den Host db-rw und das Secret db-app. Speichern Sie diese Zeilen mit Ihrem Image als db.yaml und entwerfen Sie neu, mit einem weiteren --draft db.yaml:
 draft-staying-embedded = - { $names }: wohl Dateien neben einer Datenbank wie SQLite oder H2, deren Kopie beschädigt sein könnte. Stellen Sie die Anwendung auf PostgreSQL um und entwerfen Sie neu.

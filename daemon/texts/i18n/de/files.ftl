@@ -31,7 +31,7 @@ help-delete-data_kept-files = Die Dateien löschen, die seit einem Failover nur 
 
 claim-refused = spec.data.volumes: Der Claim { $claim } lässt sich nicht kopieren: { $cause }
 claim-refused-on = spec.data.volumes: Der Claim { $claim } lässt sich auf { $cluster } nicht kopieren: { $cause }
-claim-none = Die Manifeste haben keine Claims. Einen PersistentVolumeClaim ergänzen oder den Namen aus der Liste nehmen
+claim-none = Die Manifeste haben keine Claims. Einen PersistentVolumeClaim ergänzen, die Persistenz in den Werten des Charts einschalten oder den Namen aus der Liste nehmen
 claim-missing = Die Manifeste haben keinen solchen Claim. Sie haben: { $known }
 claim-block = Ein Block-Volume hat keine Dateien. volumeMode: Filesystem verwenden
 claim-one-pod = Ein zweiter Pod muss ihn lesen, was ReadWriteOncePod verbietet. ReadWriteOnce verwenden

@@ -69,6 +69,7 @@ draft-postgres = a failover does not lose any row
 draft-volumes = these claims seem to hold only files; never list a running database
 draft-copied = created in the cluster
 draft-hooks = so that a failover does not run the hooks again
+draft-no-volume = There is no volume to copy. If the application stores files, turn persistence on in its values, and draft again.
 draft-staying = This data is not copied, so a failover or a drill starts without it:
 draft-staying-postgres = - { $names }: PostgreSQL. With CloudNativePG, a failover loses no row. Turn the chart's database off, and set its values to the host db-rw and the Secret db-app. Save these lines with your image as db.yaml, and draft again with a further --draft db.yaml:
 draft-staying-embedded = - { $names }: probably files beside a database such as SQLite or H2, whose copy could be damaged. Let the application use PostgreSQL, and draft again.

@@ -31,7 +31,7 @@ help-delete-data_kept-files = Delete the files that only this cluster has since 
 
 claim-refused = spec.data.volumes: cannot copy the claim { $claim }: { $cause }
 claim-refused-on = spec.data.volumes: cannot copy the claim { $claim } on { $cluster }: { $cause }
-claim-none = the manifests have no claims. Add a PersistentVolumeClaim, or remove the name from the list
+claim-none = the manifests have no claims. Add a PersistentVolumeClaim, turn persistence on in the chart's values, or remove the name from the list
 claim-missing = the manifests have no such claim. They have: { $known }
 claim-block = a block volume has no files. Use volumeMode: Filesystem
 claim-one-pod = a second pod must read it, which ReadWriteOncePod forbids. Use ReadWriteOnce

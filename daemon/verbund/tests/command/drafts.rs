@@ -104,6 +104,7 @@ fn folder_is_drafted_without_a_context() {
         &said.out,
         &["metadata: {name: kfz}", "manifestFiles: [manifests]", "organisation: TODO"],
     );
+    contains(&said.out, &["There is no volume to copy"]);
     contains(&said.err, &["Replace TODO in 5 places"]);
 
     fs::write(cli.path("kfz.yaml"), said.out.replace("zone: TODO", "zone: internal")).unwrap();
@@ -172,6 +173,7 @@ fn chart_gets_from_its_draft_to_a_passed_drill() {
     write_chart(&scene.cli.path("chart"), "kfz");
 
     let mut text = anna("plan --draft chart").expect(0).out;
+    assert!(!text.contains("no volume"), "{text}");
     contains(
         &text,
         &[

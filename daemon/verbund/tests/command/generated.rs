@@ -89,7 +89,7 @@ fn keys_with_the_same_password_never_differ() {
 
     // A new key with a value of its own is accepted.
     chart.write(&[PASSWORD, TOKEN, "salt: {{ randAlpha 16 }}"], "a");
-    chart.says("apply", 0, "get new generated values: db.salt, db.token.");
+    chart.run("apply").expect(0);
     let second = chart.secret(|found| found.contains_key("token"));
     assert_eq!(second["password"], first["password"]);
 
@@ -141,6 +141,18 @@ fn setting_beside_a_password_is_never_dropped_silently() {
         let after = chart.secret(|found| found["file"].starts_with("level=debug\n"));
         assert_eq!(after["token"], before["token"]);
     }
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn plan_names_a_password_that_the_chart_begins_to_generate() {
+    let chart = Chart::new();
+    chart.write(&["password: chosen", TOKEN], "a");
+    let first = chart.run("apply").expect(0);
+    assert!(!first.err.contains("new generated values"), "{}", first.all());
+
+    chart.write(&[PASSWORD, TOKEN], "a");
+    chart.says("plan", 5, "get new generated values: db.password.");
 }
 
 #[test]

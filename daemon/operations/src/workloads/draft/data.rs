@@ -64,6 +64,9 @@ impl<'a> DataPlan<'a> {
     }
 
     pub fn write(&self, out: &mut Writer, workload: &str, level: Level) {
+        if self.volumes.is_empty() {
+            out.section(1, &t!("draft-no-volume"));
+        }
         self.write_copied(out);
         self.write_staying(out);
         self.write_users(out, level);
