@@ -13,6 +13,7 @@ mod version;
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::{Component, Path, PathBuf};
+use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -111,13 +112,8 @@ impl Chart {
         let apis = version::api_versions(wanted, origin.clusters);
         arguments.extend(apis.iter().flat_map(|api| [word("--api-versions"), word(api)]));
 
-        // A timestamp must differ between the renderings, to count as a generated value.
         let About { label, lookups, upgrade_hooks, reads_clock, .. } = About::of(&copied.files);
-        let texts = parallel::map(&[0, u64::from(reads_clock)], |delay| {
-            std::thread::sleep(std::time::Duration::from_secs(*delay));
-            helm.run(desk.path(), &arguments, values)
-        });
-        let texts = texts.into_iter().collect::<Result<Vec<_>, _>>()?;
+        let texts = twice(reads_clock, || helm.run(desk.path(), &arguments, values))?;
         let mut repeated = BTreeSet::new();
         let mut objects = output::objects(&texts[0], &texts[1], &mut repeated)?;
 
@@ -196,5 +192,38 @@ impl Chart {
                 Ok(Some(path))
             }
         }
+    }
+}
+
+/// Renders a chart twice. If it reads the clock, the renderings share no second, so that a timestamp
+/// differs and counts as a generated value.
+fn twice(
+    reads_clock: bool,
+    render: impl Fn() -> Result<String, String> + Sync,
+) -> Result<Vec<String>, String> {
+    if !reads_clock {
+        return parallel::map(&[(), ()], |()| render()).into_iter().collect();
+    }
+
+    let first = render()?;
+    std::thread::sleep(Duration::from_millis(1_000 - verbund_client::now() % 1_000));
+    Ok(vec![first, render()?])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_first_rendering_still_gets_another_second() {
+        let delay = std::sync::Mutex::new(Duration::from_secs(1));
+        let render = || {
+            let delay = std::mem::take(&mut *delay.lock().unwrap());
+            std::thread::sleep(delay);
+            Ok((verbund_client::now() / 1_000).to_string())
+        };
+
+        let seconds = twice(true, render).unwrap();
+        assert_ne!(seconds[0], seconds[1]);
     }
 }
