@@ -230,7 +230,9 @@ pub(super) async fn why_not_ready(
     let Ok(Heard::Progress(progress)) = ask(client, name, cluster).await else { return None };
 
     match progress.phase {
-        CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => Some(reason),
+        CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => {
+            Some(reason.replace(char::is_control, " "))
+        }
         CopyPhase::Pending | CopyPhase::Ready => None,
     }
 }
