@@ -277,6 +277,12 @@ impl<D: Driver> Reconciler<D> {
         }
 
         let right = self.shared.right();
+        let is_leased =
+            |copy: &&DesiredCopy| copy.role == DesiredRole::Active && copy.is_exclusive();
+        if right == Right::None && target.copy.as_deref().filter(is_leased).is_some() {
+            self.outbox.lease_loss(name, self.shared.lease_loss());
+        }
+
         let here = &self.shared.config.cluster;
         let database = target
             .copy

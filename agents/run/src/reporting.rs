@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole};
 use verbund_model::resource::{
-    CopyPhase, CopyReport, DataReport, DatabaseReport, Observation, ObservationUpdate,
+    CopyPhase, CopyReport, DataReport, DatabaseReport, LeaseLoss, Observation, ObservationUpdate,
     StoredObject, StoredReport,
 };
 use verbund_model::{Command, Outcome, WorkloadName};
@@ -45,6 +45,10 @@ pub(crate) struct Outbox {
 struct Inner {
     phases: BTreeMap<WorkloadName, (u64, CopyPhase)>,
     reported: BTreeMap<WorkloadName, (u64, CopyPhase)>,
+    /// The stops for lack of a lease that the next report of each copy must name, and those that
+    /// a report has named.
+    losses: BTreeMap<WorkloadName, LeaseLoss>,
+    reported_losses: BTreeMap<WorkloadName, LeaseLoss>,
     receipts: BTreeMap<WorkloadName, u64>,
     signed: BTreeMap<WorkloadName, u64>,
     observation: Option<Observation>,
@@ -128,11 +132,20 @@ impl Outbox {
 
         let mut inner = self.inner();
         let now = (epoch, phase);
-        if inner.reported.get(workload) == Some(&now) {
+        if inner.reported.get(workload) == Some(&now) && !inner.losses.contains_key(workload) {
             inner.phases.remove(workload);
         } else {
             inner.phases.insert(workload.clone(), now);
             self.shared.news.notify_one();
+        }
+    }
+
+    /// Notes that a copy must stop for lack of a lease. Without a quorum, the log accepts no report
+    /// until the copy may run again, so its phase alone would not show the stop.
+    pub(crate) fn lease_loss(&self, workload: &WorkloadName, loss: LeaseLoss) {
+        let mut inner = self.inner();
+        if inner.reported_losses.get(workload) != Some(&loss) {
+            inner.losses.entry(workload.clone()).or_insert(loss);
         }
     }
 
@@ -204,6 +217,8 @@ impl Outbox {
     pub(crate) fn keep(&self, names: &BTreeSet<WorkloadName>) {
         let mut inner = self.inner();
         inner.reported.retain(|name, _| names.contains(name));
+        inner.losses.retain(|name, _| names.contains(name));
+        inner.reported_losses.retain(|name, _| names.contains(name));
         inner.signed.retain(|name, _| names.contains(name));
     }
 
@@ -223,12 +238,18 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
+    fn next(&self) -> Vec<Report> {
+        self.batch(self.shared.desired().is_some_and(|desired| desired.takes_updates))
+    }
+
     /// Returns the next batch. The log applies it in any order, so it has one report for each workload
     /// at most, or only such about single objects: first its Secrets, if a receipt waits for them, then
     /// the receipt, other data, and the phase.
-    fn next(&self) -> Vec<Report> {
-        let takes_updates = self.shared.desired().is_some_and(|desired| desired.takes_updates);
+    fn batch(&self, takes_updates: bool) -> Vec<Report> {
         let inner = &mut *self.inner();
+        if !takes_updates {
+            inner.reported_losses.append(&mut inner.losses);
+        }
 
         let data = inner.data.iter().filter(|(.., submitted)| submitted.is_none());
         let (mut batch, mut busy) = (Vec::new(), BTreeSet::new());
@@ -254,9 +275,15 @@ impl Outbox {
         }
 
         let phases = inner.phases.iter().filter(|(name, _)| !busy.contains(name)).take(MAX_COPIES);
-        let phases: Vec<_> = phases.map(|(name, phase)| (name.clone(), phase.clone())).collect();
+        let report = |(workload, (epoch, phase)): (&WorkloadName, &(u64, CopyPhase))| CopyReport {
+            workload: workload.clone(),
+            epoch: *epoch,
+            phase: phase.clone(),
+            lease_loss: inner.losses.get(workload).copied(),
+        };
+        let phases: Vec<CopyReport> = phases.map(report).collect();
         // Until the outcome is known, the log may have the earlier phase or this one.
-        phases.iter().for_each(|(name, _)| drop(inner.reported.remove(name)));
+        phases.iter().for_each(|one| drop(inner.reported.remove(&one.workload)));
         batch.extend((!phases.is_empty()).then_some(Report::Phases(phases)));
 
         if let Some(observation) = inner.observation.clone() {
@@ -278,7 +305,13 @@ impl Outbox {
                 inner.signed.insert(workload, epoch);
             }
             Report::Phases(phases) => {
-                for (workload, phase) in phases {
+                for CopyReport { workload, epoch, phase, lease_loss } in phases {
+                    if let Some(loss) = lease_loss {
+                        inner.losses.remove(&workload);
+                        inner.reported_losses.insert(workload.clone(), loss);
+                    }
+
+                    let phase = (epoch, phase);
                     if inner.phases.get(&workload) == Some(&phase) {
                         inner.phases.remove(&workload);
                     }
@@ -302,7 +335,7 @@ impl Outbox {
     /// Notes that the federation rejected a report, so that the next observation is reported again.
     fn refused(&self, report: Report) {
         let names: Vec<WorkloadName> = match &report {
-            Report::Phases(phases) => phases.iter().map(|(name, _)| name.clone()).collect(),
+            Report::Phases(phases) => phases.iter().map(|one| one.workload.clone()).collect(),
             Report::Receipt(..) | Report::Data(..) | Report::Observation { .. } => Vec::new(),
         };
         let receipt = match &report {
@@ -334,7 +367,7 @@ impl Outbox {
 #[derive(Clone, Debug)]
 enum Report {
     Receipt(WorkloadName, u64),
-    Phases(Vec<(WorkloadName, (u64, CopyPhase))>),
+    Phases(Vec<CopyReport>),
     Data(WorkloadName, AboutData),
     Observation { observation: Observation, is_update: bool },
 }
@@ -344,10 +377,7 @@ impl Report {
         let cluster = shared.config.cluster.clone();
         match self.clone() {
             Self::Receipt(workload, epoch) => Command::Receipt { cluster, workload, epoch },
-            Self::Phases(phases) => {
-                let report = |(workload, (epoch, phase))| CopyReport { workload, epoch, phase };
-                Command::ReportCopies { cluster, copies: phases.into_iter().map(report).collect() }
-            }
+            Self::Phases(copies) => Command::ReportCopies { cluster, copies },
             Self::Data(workload, AboutData::Database(report)) => {
                 Command::ReportDatabase { cluster, workload, report }
             }
@@ -491,7 +521,38 @@ mod tests {
         outbox.phase(&name, 1, CopyPhase::Ready);
         outbox.reported(under_way);
         assert!(
-            matches!(&outbox.next()[..], [Report::Phases(all)] if all[0].1.1 == CopyPhase::Ready)
+            matches!(&outbox.next()[..], [Report::Phases(all)] if all[0].phase == CopyPhase::Ready)
+        );
+    }
+
+    #[test]
+    fn stop_without_a_quorum_is_reported_once_with_the_next_phase() {
+        let (outbox, name) = (outbox(), WorkloadName::new("a").unwrap());
+        let loss = LeaseLoss { since: 5, is_observed: true };
+        outbox.phase(&name, 1, CopyPhase::Ready);
+        outbox.reported(outbox.batch(true).remove(0));
+
+        outbox.lease_loss(&name, loss);
+        outbox.phase(&name, 1, CopyPhase::Failed { reason: "no lease".to_owned() });
+        outbox.phase(&name, 1, CopyPhase::Ready);
+        let report = outbox.batch(true).remove(0);
+        assert!(matches!(&report, Report::Phases(all) if all[0].lease_loss == Some(loss)));
+
+        outbox.reported(report);
+        outbox.lease_loss(&name, loss);
+        outbox.phase(&name, 1, CopyPhase::Ready);
+        assert!(outbox.batch(true).is_empty());
+    }
+
+    #[test]
+    fn earlier_log_formats_get_no_report_of_a_stop() {
+        let (outbox, name) = (outbox(), WorkloadName::new("a").unwrap());
+
+        outbox.lease_loss(&name, LeaseLoss { since: 5, is_observed: true });
+        outbox.phase(&name, 1, CopyPhase::Pending);
+
+        assert!(
+            matches!(&outbox.batch(false)[..], [Report::Phases(all)] if all[0].lease_loss.is_none())
         );
     }
 

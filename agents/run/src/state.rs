@@ -17,7 +17,7 @@ use verbund_lease::{
     NotYet, Question, Read, Terms, Tick,
 };
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, FenceLevel};
+use verbund_model::resource::{ApiKind, FenceLevel, LeaseLoss};
 
 use crate::clock::Clock;
 use crate::config::AgentConfig;
@@ -91,6 +91,8 @@ struct Inner {
     rollouts: BTreeMap<WorkloadName, Rollout>,
     /// True if the lease was held at the last check. A change affects every exclusive workload.
     held: bool,
+    /// The end of the last lease, while no other is held.
+    loss: Option<LeaseLoss>,
 }
 
 /// Prevents the agent from acting on a workload until this value is dropped.
@@ -172,7 +174,8 @@ impl Shared {
     pub(crate) fn forget_log(&self) {
         let mut inner = self.inner();
         let (scopes, set_aside) = (inner.scopes.clone(), std::mem::take(&mut inner.set_aside));
-        *inner = Inner { scopes, set_aside, ..Inner::new(inner.started) };
+        let loss = if inner.held { Some(self.loss_at(self.clock.tick())) } else { inner.loss };
+        *inner = Inner { scopes, set_aside, loss, ..Inner::new(inner.started) };
     }
 
     /// Adopts a desired state. `begun` is the tick at which the watch was requested.
@@ -288,7 +291,8 @@ impl Shared {
         let mut inner = self.inner();
         let held = inner.holder.as_ref().is_some_and(|holder| holder.holds(now));
         if held != inner.held {
-            inner.held = held;
+            let end = inner.holder.as_ref().and_then(Holder::lease_until).unwrap_or(now);
+            (inner.held, inner.loss) = (held, (!held).then(|| self.loss_at(end)));
             if held {
                 tracing::info!("lease acquired");
             } else {
@@ -300,6 +304,20 @@ impl Shared {
             drop(inner);
             self.work.notify_one();
         }
+    }
+
+    fn loss_at(&self, end: Tick) -> LeaseLoss {
+        let ago = self.clock.tick().saturating_sub(end);
+        LeaseLoss { since: self.clock.wall().saturating_sub(ago), is_observed: true }
+    }
+
+    /// Returns since when exclusive copies may not run. Call it only while they may not.
+    pub(crate) fn lease_loss(&self) -> LeaseLoss {
+        self.check_lease();
+
+        let mut inner = self.inner();
+        let unobserved = LeaseLoss { since: self.clock.wall(), is_observed: inner.held };
+        *inner.loss.get_or_insert(unobserved)
     }
 
     /// Returns when the lease ends, if it is held.
@@ -548,6 +566,7 @@ impl Inner {
             set_aside: BTreeSet::new(),
             rollouts: BTreeMap::new(),
             held: false,
+            loss: None,
         }
     }
 

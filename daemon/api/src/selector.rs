@@ -45,11 +45,15 @@ impl Selector {
             let found = self.0.iter().find(|condition| condition.equal && condition.path == path);
             found.map(|condition| condition.value.as_str())
         };
-        let ended = if kind == Kind::Incident { "resolved" } else { "closed" };
+        let (ended, not_yet) = match kind {
+            Kind::Incident => ("resolved", "false"),
+            Kind::Outage => ("ended", "null"),
+            _ => ("closed", "false"),
+        };
 
         match demanded(["spec", "workload"]).and_then(|name| name.parse().ok()) {
             Some(workload) => Among::Workload(workload),
-            None if demanded(["status", ended]) == Some("false") => Among::Open,
+            None if demanded(["status", ended]) == Some(not_yet) => Among::Open,
             None => Among::All,
         }
     }

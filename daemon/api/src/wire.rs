@@ -39,13 +39,14 @@ impl Omit {
 }
 
 /// The kinds that earlier releases do not know.
-const LATER_KINDS: [Kind; 6] = [
+const LATER_KINDS: [Kind; 7] = [
     Kind::NodeAbsence,
     Kind::DatabaseCheck,
     Kind::DataCopy,
     Kind::SignIn,
     Kind::OrderEvent,
     Kind::StoredData,
+    Kind::Outage,
 ];
 
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a

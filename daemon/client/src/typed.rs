@@ -80,7 +80,7 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         | Kind::EvidenceReview
         | Kind::CoordinatorName => {}
         Kind::Replication | Kind::DatabaseCheck | Kind::DataCopy | Kind::StoredData => {}
-        Kind::ClusterAddresses | Kind::SealingKey | Kind::OrderEvent => {}
+        Kind::ClusterAddresses | Kind::SealingKey | Kind::OrderEvent | Kind::Outage => {}
         Kind::OrganisationKey | Kind::CatalogueVersion | Kind::Statement | Kind::NodeAbsence => {}
         _ => drop(fields.insert("name".to_owned(), json!(name))),
     }

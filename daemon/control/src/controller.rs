@@ -7,9 +7,9 @@ use std::time::Duration;
 use futures::future::join_all;
 use tokio::time::Instant;
 use verbund_lease::Voters;
-use verbund_machine::State;
+use verbund_machine::{OUTAGES, State};
 use verbund_model::Command;
-use verbund_model::resource::{MembershipId, SignedFinding, VoterFinding};
+use verbund_model::resource::{MembershipId, Millis, SignedFinding, VoterFinding};
 use verbund_model::view::Kind;
 
 use crate::absences::{Departures, asks, is_postponed};
@@ -226,6 +226,7 @@ impl<P: Port> Controller<P> {
         finding: &VoterFinding,
         observations: &LocalObservations,
     ) -> Result<(), Said> {
+        let last_contact = self.last_contact(finding, observations);
         let statements = self.port.find(finding).await;
         // Leave out statements under another membership. A single one would make the whole verdict
         // invalid.
@@ -235,14 +236,37 @@ impl<P: Port> Controller<P> {
                 statements = statements.len(),
                 "enough voters confirmed a finding; submitting it to the federation"
             );
+            let finding = finding.clone();
             return self
                 .port
-                .say(Command::SubmitVerdict { finding: finding.clone(), statements })
+                .say(Command::SubmitVerdict { finding, statements, last_contact })
                 .await;
         }
 
         let replace = replacement(&self.port.state(), observations, finding, statements);
         self.port.say(replace.ok_or_else(|| Said::Failed("too few voters agree".to_owned()))?).await
+    }
+
+    /// Returns when this node last heard the site or the agent that a finding is about.
+    fn last_contact(
+        &self,
+        finding: &VoterFinding,
+        observations: &LocalObservations,
+    ) -> Option<Millis> {
+        let timings = self.port.state().timings().value.timings;
+        let (silence, least) = match finding {
+            _ if self.port.state().format() < OUTAGES => return None,
+            VoterFinding::Unreachable { site, .. } => {
+                (self.port.silence_of(site)?, timings.unreachable_after)
+            }
+            VoterFinding::LeaseEnded { cluster, .. } => {
+                (*observations.asked.get(cluster)?, timings.lease)
+            }
+            VoterFinding::Returned { .. } | VoterFinding::NodeProgress { .. } => return None,
+        };
+
+        // A recent message does not show since when the other voters have received none.
+        (silence >= u64::from(least) / 2).then(|| self.port.now().saturating_sub(silence))
     }
 }
 

@@ -4,8 +4,8 @@ use std::future::Future;
 use std::sync::Arc;
 
 use verbund_machine::State;
-use verbund_model::Command;
 use verbund_model::resource::{Millis, SignedFinding, VoterFinding};
+use verbund_model::{Command, SiteName};
 
 use crate::tasks::LocalObservations;
 
@@ -32,6 +32,9 @@ pub trait Port: Send + Sync + 'static {
     fn now(&self) -> Millis;
     /// Returns this node's own observations of sites and agents.
     fn observations(&self) -> impl Future<Output = LocalObservations> + Send;
+    /// Returns the milliseconds since this node last received a message from a site. `None` if it has
+    /// received none since its start.
+    fn silence_of(&self, site: &SiteName) -> Option<u64>;
     /// Asks the voters about `finding`. Returns their statements, with verified signatures. Voters
     /// without a statement are left out.
     fn find(&self, finding: &VoterFinding) -> impl Future<Output = Vec<SignedFinding>> + Send;

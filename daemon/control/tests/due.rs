@@ -64,6 +64,10 @@ impl Port for Node {
         LocalObservations { asked, ..LocalObservations::default() }
     }
 
+    fn silence_of(&self, _: &verbund_model::SiteName) -> Option<u64> {
+        None
+    }
+
     async fn find(&self, _: &VoterFinding) -> Vec<SignedFinding> {
         Vec::new()
     }

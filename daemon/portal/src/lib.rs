@@ -159,11 +159,11 @@ impl Portal {
             Kind::SealingKey,
             Kind::OrganisationKey,
         ];
-        // Pages read the history of an order and stored data themselves. Older sites know no
+        // Pages read the history of an order, stored data and outages themselves. Older sites know no
         // sign-ins.
         let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
         let is_needed = |kind: &Kind| match kind {
-            Kind::OrderEvent | Kind::StoredData => false,
+            Kind::OrderEvent | Kind::StoredData | Kind::Outage => false,
             Kind::SignIn => signs_in,
             _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),
         };

@@ -6,8 +6,8 @@ use std::time::Duration;
 use verbund_control::{LocalObservations, Port, Said};
 use verbund_keys::AwsVerifier;
 use verbund_machine::State;
-use verbund_model::Command;
 use verbund_model::resource::{Millis, SignedFinding, VoterFinding};
+use verbund_model::{Command, SiteName};
 use verbund_node::{NodeHandle, SubmitError};
 
 use super::author::{AuthorError, NodeAuthor};
@@ -50,6 +50,12 @@ impl Port for ControlPort {
             reports: self.node.expiry_reports().await,
             directives,
         }
+    }
+
+    fn silence_of(&self, site: &SiteName) -> Option<u64> {
+        let peers = self.node.status().peers;
+        let heard = peers.iter().filter(|peer| peer.site == *site).filter_map(|peer| peer.heard);
+        u64::try_from(heard.min()?.as_millis()).ok()
     }
 
     async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {

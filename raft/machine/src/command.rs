@@ -34,6 +34,7 @@ mod names;
 mod offer_form;
 mod order;
 mod organisation;
+mod outage;
 mod planning;
 mod quiet_agents;
 mod release;

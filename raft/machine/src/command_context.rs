@@ -14,7 +14,7 @@ use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Ref
 use crate::authenticate::Authenticated;
 use crate::event::StateEvent;
 use crate::format::SUSPENDED_LOSE_VOTES;
-use crate::object::{Held, Stored, label};
+use crate::object::{Held, Object, Stored, label};
 use crate::state::State;
 use crate::{authority, precondition};
 
@@ -33,6 +33,8 @@ pub(crate) struct CommandContext<'a> {
     /// The entry's index, which becomes the version of everything it changes.
     pub(crate) index: u64,
     pub(crate) events: Vec<StateEvent>,
+    /// The earlier values of the resources that this entry has replaced, in the order of the changes.
+    pub(crate) replaced: Vec<Object>,
     /// Set if no honest node would submit this command, not even one that lags behind.
     pub(crate) false_cause: bool,
     /// The number of the recorded directive, if another one already had it.
@@ -56,6 +58,7 @@ impl<'a> CommandContext<'a> {
             now,
             index,
             events: Vec::new(),
+            replaced: Vec::new(),
             false_cause: false,
             forked: None,
             back_to: None,
@@ -77,6 +80,7 @@ impl CommandContext<'_> {
         self.note_life();
         self.settle_data_copies();
         self.settle_replications();
+        self.settle_outages();
         self.settle_last_places();
         self.settle_incidents();
         self.settle_meters();
@@ -240,7 +244,9 @@ impl CommandContext<'_> {
             C::StartDrill { workload, emergency } => {
                 self.start_drill(workload, emergency.as_deref())
             }
-            C::SubmitVerdict { finding, statements } => self.submit_verdict(finding, statements),
+            C::SubmitVerdict { finding, statements, .. } => {
+                self.submit_verdict(finding, statements)
+            }
             C::OpenLease { cluster, generation, refusal } => {
                 self.open_lease(cluster, *generation, refusal.as_ref())
             }
@@ -285,7 +291,9 @@ impl CommandContext<'_> {
         let key = value.key();
         let old = T::table(&self.state.tables).get(&key).cloned();
         if let Some(old) = &old {
-            self.state.index.enter(&T::object(Arc::clone(old)), false);
+            let old = T::object(Arc::clone(old));
+            self.state.index.enter(&old, false);
+            self.replaced.push(old);
         }
         let created = old.as_ref().map_or(self.now, |old| old.created);
         let held: Held<T> =

@@ -29,7 +29,7 @@ use crate::state::State;
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 /// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back; workloads have `hold`; changes cover releases; a new session ends the oldest |
-/// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes; directives set the time, replace expired roots and waive the wait for sites; a new anchor does not wait for lost sites; workloads have higher limits and `data.configMaps`, and kinds may have any name that Kubernetes allows |
+/// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes; directives set the time, replace expired roots and waive the wait for sites; a new anchor does not wait for lost sites; workloads have higher limits and `data.configMaps`, and kinds may have any name that Kubernetes allows; outages are recorded |
 pub const FORMAT: u32 = 8;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
@@ -50,6 +50,8 @@ pub const REPAIRS: u32 = 8;
 /// From this format on, workloads have [higher limits](crate::limits::WorkloadLimits) and
 /// `data.configMaps`, and kinds may have any name that Kubernetes allows.
 pub const SUITES: u32 = 8;
+/// From this format on, the state records the outages of workloads.
+pub const OUTAGES: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.
@@ -119,6 +121,12 @@ pub fn format_of(command: &Command) -> u32 {
         Command::SubmitVerdict { finding: VoterFinding::NodeProgress { .. }, .. } => {
             STALLED_LOSE_VOTES
         }
+        Command::SubmitVerdict { last_contact: Some(_), .. } => OUTAGES,
+        Command::ReportCopies { copies, .. }
+            if copies.iter().any(|one| one.lease_loss.is_some()) =>
+        {
+            OUTAGES
+        }
         Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
         Command::Propose { action: Action::AppointAdministrator { .. } }
         | Command::ReportDatabase { .. } => 6,
@@ -186,6 +194,7 @@ const fn written_from(kind: Kind) -> u32 {
         None if matches!(kind, Kind::DataCopy) => DATA_COPIES,
         None if matches!(kind, Kind::OrderEvent) => ORDER_HISTORY,
         None if matches!(kind, Kind::StoredData) => STORED_DATA,
+        None if matches!(kind, Kind::Outage) => OUTAGES,
         None => 4,
     }
 }

@@ -6,8 +6,8 @@ mod orders;
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner,
-    LicenceVeto, Millis, Organisation, Placement, Policy, RegisteredKey, RoleBinding, SignIn,
-    StoredData, UserRole, Verdict, Workload,
+    LicenceVeto, Millis, Organisation, Outage, Placement, Policy, RegisteredKey, RoleBinding,
+    SignIn, StoredData, UserRole, Verdict, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
@@ -42,6 +42,7 @@ pub(crate) struct Index {
     pub(crate) incidents: Sets<WorkloadName, TicketName>,
     pub(crate) open_incidents: Sets<ClusterName, TicketName>,
     pub(crate) all_open_incidents: OrdSet<TicketName>,
+    pub(crate) open_outages: OrdSet<(WorkloadName, u64)>,
     pub(crate) open_changes: OrdSet<TicketName>,
     pub(crate) exceptions: Sets<ExceptionSubject, ExceptionName>,
     pub(crate) exception_ends: OrdSet<(Millis, ExceptionName)>,
@@ -160,6 +161,7 @@ impl Index {
             Object::Statement(held) => self.orders.statement(&held.value, present),
             Object::SignIn(held) => self.sign_in(&held.value, present),
             Object::StoredData(held) => self.stored_data(&held.value, present),
+            Object::Outage(held) => self.outage(&held.value, present),
             _ => {}
         }
     }
@@ -265,6 +267,15 @@ impl Index {
             self.open_changes.insert(change.name.clone());
         } else {
             self.open_changes.remove(&change.name);
+        }
+    }
+
+    fn outage(&mut self, outage: &Outage, present: bool) {
+        let key = (outage.workload.clone(), outage.number);
+        if present && outage.ended.is_none() {
+            self.open_outages.insert(key);
+        } else {
+            self.open_outages.remove(&key);
         }
     }
 

@@ -62,7 +62,7 @@ pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
 pub use format::{
-    DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, RELEASES, RULES, SIGN_INS,
+    DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, OUTAGES, RELEASES, RULES, SIGN_INS,
     STALLED_LOSE_VOTES, STORED_DATA,
 };
 pub use impact::{Impact, Moved, Quorum};

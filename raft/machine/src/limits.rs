@@ -148,6 +148,11 @@ pub const MAX_PLACE_EXCEPTIONS: u64 = 256;
 pub const MAX_OPEN_CHANGES: u64 = 16;
 /// Closed changes, and resolved incidents, that are kept for a workload: the most recent ones.
 pub const KEPT_TICKETS: usize = 32;
+/// The most recent outages that are kept for a workload, in each of three groups: planned moves,
+/// copies that were not ready, and all others.
+pub const KEPT_OUTAGES: usize = 16;
+/// Steps of one outage.
+pub const MAX_OUTAGE_STEPS: usize = 24;
 /// Kinds of objects that a cluster knows, or that a workload or a cluster's list names.
 pub const MAX_KINDS: u64 = 4_096;
 /// Entries in a list of labels, classes, extended resources or sites.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use imbl::OrdSet;
 use verbund_model::id::ResourceKey;
-use verbund_model::resource::{ChangeTicket, Incident, SealedSecret, StoredData};
+use verbund_model::resource::{ChangeTicket, Incident, Outage, SealedSecret, StoredData};
 use verbund_model::view::Kind;
 use verbund_model::{TicketName, WorkloadName};
 
@@ -16,9 +16,9 @@ use crate::state::State;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Among {
     All,
-    /// The open changes or incidents.
+    /// The open changes, incidents or outages.
     Open,
-    /// The changes, incidents, secrets or stored data of a workload.
+    /// The changes, incidents, outages, secrets or stored data of a workload.
     Workload(WorkloadName),
     /// This number of closed changes, those that were created last. Finding them visits all changes.
     LatestClosed(usize),
@@ -39,6 +39,11 @@ impl State {
         match (kind, among) {
             (Kind::Change, Among::Open) => self.page::<ChangeTicket>(&index.open_changes, page),
             (Kind::Incident, Among::Open) => self.page::<Incident>(&index.all_open_incidents, page),
+            (Kind::Outage, Among::Open) => self.page::<Outage>(&index.open_outages, page),
+            (Kind::Outage, Among::Workload(name)) => {
+                let keys = self.outages_of(name).map(|one| (name.clone(), one.number));
+                self.page::<Outage>(&keys.collect(), page)
+            }
             (Kind::Change, Among::LatestClosed(count)) => {
                 self.page::<ChangeTicket>(&self.latest_closed(*count), page)
             }

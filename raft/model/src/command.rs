@@ -476,7 +476,7 @@ pub enum Command {
         description: String,
         /// What the change allows (default: `failovers`). Needs log format 7.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "Coverage::some")]
+        #[serde(deserialize_with = "crate::resource::some")]
         #[schemars(with = "Coverage")]
         covers: Option<Coverage>,
     },
@@ -512,6 +512,15 @@ pub enum Command {
         finding: VoterFinding,
         /// The signed statements of the voters.
         statements: Vec<SignedFinding>,
+        /// Time at which the node last heard the lost site or the agent, in milliseconds since 1970.
+        /// Only reports of outages use it. Needs log format 8.
+        #[serde(
+            default,
+            skip_serializing_if = "Option::is_none",
+            deserialize_with = "crate::resource::some"
+        )]
+        #[schemars(with = "Millis")]
+        last_contact: Option<Millis>,
     },
     /// A node opens the next generation of a cluster's lease.
     OpenLease {

@@ -359,6 +359,16 @@ macro_rules! kinds {
                     |stored| (stored.workload.clone(), stored.cluster.clone());
                 status ["objects", "keptSince", "keptTimes"] times []
             }
+            /// A time in which no copy of a workload was known to be ready, named `workload.number`.
+            Outage: $crate::resource::Outage {
+                "outages", "outage", 86;
+                outages, outage: ($crate::WorkloadName, u64) =
+                    |outage| (outage.workload.clone(), outage.number);
+                status [
+                    "cause", "began", "isBeginKnown", "ended", "change", "rows", "files", "leftVolumes", "steps",
+                    "omitted"
+                ] times []
+            }
         }
     };
 }

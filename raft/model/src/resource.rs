@@ -26,6 +26,7 @@ mod land;
 mod maintenance;
 mod names;
 mod organisation;
+mod outage;
 mod place;
 mod placement;
 mod recovery;
@@ -81,6 +82,7 @@ pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};
 pub use names::{ClusterAddresses, DnsZone, ServedName, ZoneUpdates};
 pub use organisation::{Contact, LeaveStep, OrgRole, Organisation, Standing};
+pub use outage::{Decider, LeaseLoss, Missing, Outage, OutageCause, OutageEvent, OutageStep};
 pub use place::{
     ApiKind, Confidentiality, Coordinates, DistanceClass, EvidenceKind, KubernetesVersion, Network,
     Operator, Requirements, Schutzbedarf, SiteFacts, Stage, Zone,
@@ -123,4 +125,11 @@ pub struct Versioned<T> {
     pub changed: Millis,
     /// The resource.
     pub value: T,
+}
+
+/// Reads an optional field of a command. Refuses `null`, as earlier releases refuse the whole field.
+pub(crate) fn some<'de, T: Deserialize<'de>, D: serde::Deserializer<'de>>(
+    from: D,
+) -> Result<Option<T>, D::Error> {
+    T::deserialize(from).map(Some)
 }

@@ -427,7 +427,7 @@ async fn resources_match_the_description() {
                 Kind::NodeAbsence,
             ],
             &[Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent],
-            &[Kind::StoredData],
+            &[Kind::StoredData, Kind::Outage],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

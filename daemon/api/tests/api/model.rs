@@ -192,6 +192,7 @@ fn placing_commands() -> Vec<Command> {
         workload: workload.clone(),
         epoch: 1,
         phase: CopyPhase::Failed { reason: "r".into() },
+        lease_loss: None,
     };
 
     vec![
@@ -276,7 +277,11 @@ fn placing_commands() -> Vec<Command> {
             },
         },
         Command::WithdrawConsent { workload: workload.clone() },
-        Command::SubmitVerdict { finding: findings().remove(0), statements: vec![signed()] },
+        Command::SubmitVerdict {
+            finding: findings().remove(0),
+            statements: vec![signed()],
+            last_contact: None,
+        },
         Command::OpenLease { cluster: cluster.clone(), generation: 1, refusal: Some(signed()) },
         Command::PlanNext { verdict: 1 },
         Command::Replan { workload: workload.clone() },
@@ -470,6 +475,20 @@ fn stored_data() -> StoredData {
     read(json!({
         "workload": "w", "cluster": "c", "organisation": "o", "keptSince": 1, "keptTimes": {"PersistentVolumeClaim/a": 1},
         "objects": [{"kind": "PersistentVolumeClaim", "name": "a", "bytes": 1, "usage": "kept"}],
+    }))
+}
+
+fn outage() -> verbund_model::resource::Outage {
+    let by = json!({"key": "ab".repeat(32), "owner": {"user": {"organisation": "o", "user": "u"}}, "subject": null});
+    read(json!({
+        "workload": "w", "number": 1, "organisation": "o", "cluster": "c", "rto": 1, "rpo": 1,
+        "cause": {"siteLost": {"site": "s"}}, "began": 1, "isBeginKnown": true, "ended": null, "change": "c",
+        "rows": "nothing", "files": {"since": 1}, "leftVolumes": false, "omitted": 0,
+        "steps": [
+            {"index": 1, "at": 1, "event": {"noLease": {"cluster": "c", "since": 1}}, "by": null},
+            {"index": 2, "at": 1, "event": {"waiting": "person"}, "by": null},
+            {"index": 3, "at": 1, "event": "failoverOrdered", "by": by},
+        ],
     }))
 }
 
@@ -1031,6 +1050,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::DatabaseCheck(held(database_check())));
     objects.push(Object::DataCopy(held(data_copy())));
     objects.push(Object::StoredData(held(stored_data())));
+    objects.push(Object::Outage(held(outage())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     objects.push(Object::SealingKey(held(sealing_key())));

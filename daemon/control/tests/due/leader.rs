@@ -51,6 +51,10 @@ impl<V: Voters> Port for Leader<V> {
         observations
     }
 
+    fn silence_of(&self, _: &verbund_model::SiteName) -> Option<u64> {
+        None
+    }
+
     async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {
         self.voters.confirm(finding, &self.node.0.lock().unwrap())
     }

@@ -532,6 +532,7 @@ refusal-of-evidence-reviews = Prüfung des Nachweises { $name }
 refusal-of-tasks = Aufgabe { $name }
 refusal-of-suspensions = Aussetzung { $name }
 refusal-of-coordinator-names = Name des Koordinators { $name }
+refusal-of-outages = Ausfall { $name }
 refusal-of-stored-data = Datenbestand { $name }
 refusal-stored-objects-of-cluster = Die Zahl der gespeicherten Objekte des Clusters
 refusal-stored-name = 1 bis 253 druckbare ASCII-Zeichen ohne Leerzeichen und „/“

@@ -381,6 +381,7 @@ refusal-of-evidence-reviews = the review of evidence { $name }
 refusal-of-tasks = task { $name }
 refusal-of-suspensions = suspension { $name }
 refusal-of-coordinator-names = the name of coordinator { $name }
+refusal-of-outages = outage { $name }
 refusal-of-stored-data = the stored data { $name }
 refusal-of-data-copies = the copy of the data of workload { $name }
 refusal-of-database-checks = the check of the database of workload { $name }

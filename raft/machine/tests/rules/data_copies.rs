@@ -90,7 +90,7 @@ impl Scene {
     }
 
     /// The standby reports a copy of this age. Returns the time until which it is complete.
-    fn measure(&mut self, age: Millis, change: impl FnOnce(&mut FilesReport)) -> Millis {
+    pub fn measure(&mut self, age: Millis, change: impl FnOnce(&mut FilesReport)) -> Millis {
         let (copy, until) = (self.data(), self.scenario.federation.clock - age);
         let mut report = FilesReport {
             round: copy.round,

@@ -67,7 +67,7 @@ pub fn signed_by(directive: &Directive, signers: &[Signer]) -> SignedDirective {
 }
 
 /// Returns the command that records a directive, signed by two coordinators.
-fn record(federation: &Federation, directive: &Directive) -> Command {
+pub fn record(federation: &Federation, directive: &Directive) -> Command {
     let signers = [federation.coordinator(0), federation.coordinator(2)];
     Command::RecordDirective { directive: signed_by(directive, &signers) }
 }

@@ -324,6 +324,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         Command::SubmitVerdict {
             finding,
             statements: vec![SignedFinding { node: NodeId(1), membership, signature }],
+            last_contact: None,
         },
     );
 

@@ -35,6 +35,7 @@ mod offers;
 mod order_history;
 mod orders;
 mod organisations;
+mod outages;
 mod placements;
 mod quiet_agents;
 mod random_databases;

@@ -218,7 +218,7 @@ impl Market {
         let copy = self.scenario.active("db").remove(0);
         let (agent, copies) = (
             self.scenario.agent(copy.cluster.as_str()),
-            vec![CopyReport { workload: name("db"), epoch: copy.epoch, phase }],
+            vec![CopyReport { workload: name("db"), epoch: copy.epoch, phase, lease_loss: None }],
         );
         self.scenario
             .federation

@@ -98,7 +98,8 @@ fn name_of_a_parallel_workload_leads_to_ready_copies() {
     let active = scenario.active("w");
     assert_eq!(leads_to(&scenario).len(), 2);
     let (cluster, epoch) = (active[0].cluster.clone(), active[0].epoch);
-    let copies = vec![CopyReport { workload: name("w"), epoch, phase: CopyPhase::Ready }];
+    let copies =
+        vec![CopyReport { workload: name("w"), epoch, phase: CopyPhase::Ready, lease_loss: None }];
     scenario.federation.act(
         &scenario.agent(cluster.as_str()),
         Command::ReportCopies { cluster: cluster.clone(), copies },

@@ -473,7 +473,7 @@ fn ready_report_completes_a_relocation() {
     let to = if from == "c-nord" { "c-site-c" } else { "c-nord" };
     let report = |cluster: &str, epoch, phase| Command::ReportCopies {
         cluster: name(cluster),
-        copies: vec![CopyReport { workload: workload("p"), epoch, phase }],
+        copies: vec![CopyReport { workload: workload("p"), epoch, phase, lease_loss: None }],
     };
 
     let agent = scenario.agent(&from);

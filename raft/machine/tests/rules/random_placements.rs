@@ -11,6 +11,7 @@
 pub mod calm;
 mod generator;
 mod healing;
+mod outages;
 mod stored;
 
 use self::generator::Generator;
@@ -86,6 +87,7 @@ fn run_scenario(run: &Run, counts: &mut Counts) -> State {
         );
         assert_eq!(theirs, applied, "{place}");
         stored::check(&earlier, &command, &scenario.federation.state, &place);
+        outages::check(&scenario.federation.state, &place);
         counts.add_outcome(&command, applied.outcome.as_ref().unwrap());
 
         if (case + run.number).is_multiple_of(CALM_INTERVAL) {

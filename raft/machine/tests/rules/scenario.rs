@@ -133,7 +133,7 @@ impl Scenario {
     pub fn verdict(&self, finding: &VoterFinding, voters: &[usize]) -> Command {
         let statements =
             voters.iter().map(|voter| self.signed(finding, *voter, self.membership())).collect();
-        Command::SubmitVerdict { finding: finding.clone(), statements }
+        Command::SubmitVerdict { finding: finding.clone(), statements, last_contact: None }
     }
 
     pub fn find(&mut self, finding: &VoterFinding) {

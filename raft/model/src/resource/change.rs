@@ -35,11 +35,6 @@ impl Coverage {
     pub const fn is_default(&self) -> bool {
         matches!(self, Self::Failovers)
     }
-
-    /// Refuses `null`, as earlier releases refuse the whole field.
-    pub(crate) fn some<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Self>, D::Error> {
-        Self::deserialize(from).map(Some)
-    }
 }
 
 /// A change. Every move of a workload needs one (Rahmenwerk 5.3.4).

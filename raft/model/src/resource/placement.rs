@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Der, Millis};
+use super::{Der, LeaseLoss, Millis};
 use crate::id::{ClusterName, NodeId, OrgName, SiteName, TicketName, WorkloadName};
 
 /// The role of a workload's copy.
@@ -50,6 +50,10 @@ pub struct CopyReport {
     pub epoch: u64,
     /// State of the copy.
     pub phase: CopyPhase,
+    /// A stop for lack of a lease since the last report. Needs log format 8.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::some")]
+    #[schemars(with = "LeaseLoss")]
+    pub lease_loss: Option<LeaseLoss>,
 }
 
 /// A workload's copy in one cluster.

@@ -102,7 +102,11 @@ impl Federation {
     }
 
     fn verdict(&self, statements: Vec<SignedFinding>) -> Bytes {
-        self.hostile.envelope(Command::SubmitVerdict { finding: self.ended(), statements })
+        self.hostile.envelope(Command::SubmitVerdict {
+            finding: self.ended(),
+            statements,
+            last_contact: None,
+        })
     }
 
     /// Lets the leader append an envelope without a check. All nodes must refuse it and raise

@@ -129,7 +129,7 @@ async fn lease_ends_only_without_renewals() {
     let said = cluster.node(0).renew(&[agent.renewal(1, nonce + 1)]).await;
     assert!(said[0].iter().all(|(_, said)| matches!(said, Err(Refused::Ended { .. }))), "{said:?}");
 
-    let verdict = Command::SubmitVerdict { finding: ended(), statements };
+    let verdict = Command::SubmitVerdict { finding: ended(), statements, last_contact: None };
     cluster.must(2, author.envelope(verdict)).await;
     cluster.until_equal().await;
     let state = cluster.node(0).read().await.unwrap();
@@ -294,7 +294,12 @@ async fn new_timings_do_not_bring_a_dead_site_back() {
     cluster.leader().await;
     let finding = VoterFinding::Unreachable { site: site.clone(), presence: 0 };
     let statements = found(cluster.node(0), &finding, 2).await;
-    cluster.must(0, author.envelope(Command::SubmitVerdict { finding, statements })).await;
+    cluster
+        .must(
+            0,
+            author.envelope(Command::SubmitVerdict { finding, statements, last_contact: None }),
+        )
+        .await;
 
     let timings = Timings { unreachable_after: 60_000, ..TIMINGS };
     cluster
@@ -414,14 +419,19 @@ async fn only_a_silent_site_is_found_unreachable() {
     let one = Command::SubmitVerdict {
         finding: unreachable.clone(),
         statements: statements[..1].to_vec(),
+        last_contact: None,
     };
     assert!(matches!(cluster.submit(0, author.envelope(one)).await, Outcome::Refused(_)));
     let other =
         VoterFinding::Unreachable { site: cluster.sites[1].domain.site.clone(), presence: 0 };
-    let forged = Command::SubmitVerdict { finding: other, statements: statements.clone() };
+    let forged = Command::SubmitVerdict {
+        finding: other,
+        statements: statements.clone(),
+        last_contact: None,
+    };
     assert!(matches!(cluster.submit(0, author.envelope(forged)).await, Outcome::Refused(_)));
 
-    let verdict = Command::SubmitVerdict { finding: unreachable, statements };
+    let verdict = Command::SubmitVerdict { finding: unreachable, statements, last_contact: None };
     cluster.must(0, author.envelope(verdict)).await;
     assert!(cluster.node(0).read().await.unwrap().is_lost(&silent));
 
@@ -430,7 +440,14 @@ async fn only_a_silent_site_is_found_unreachable() {
     let returned = VoterFinding::Returned { site: silent.clone(), presence };
     let statements = found(cluster.node(0), &returned, 2).await;
     cluster
-        .must(0, author.envelope(Command::SubmitVerdict { finding: returned, statements }))
+        .must(
+            0,
+            author.envelope(Command::SubmitVerdict {
+                finding: returned,
+                statements,
+                last_contact: None,
+            }),
+        )
         .await;
     assert!(!cluster.node(0).read().await.unwrap().is_lost(&silent));
 }

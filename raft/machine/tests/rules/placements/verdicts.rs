@@ -7,7 +7,11 @@ use super::*;
 fn a_verdict_without_a_majority_is_refused() {
     let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
     let (node, finding) = (scenario.node(0), ended(&old, 1));
-    let with = |statements| Command::SubmitVerdict { finding: finding.clone(), statements };
+    let with = |statements| Command::SubmitVerdict {
+        finding: finding.clone(),
+        statements,
+        last_contact: None,
+    };
 
     // Statements of one of three voters, of one voter twice, and of no voter.
     for voters in [&[0][..], &[0, 0], &[]] {
@@ -78,6 +82,7 @@ fn only_fabricated_entries_raise_an_alarm() {
             .iter()
             .map(|voter| scenario.signed(&finding, *voter, membership))
             .collect(),
+        last_contact: None,
     };
 
     // No honest node submits these commands.
@@ -86,7 +91,11 @@ fn only_fabricated_entries_raise_an_alarm() {
     let mut forged = scenario.signed(&finding, 1, in_force);
     forged.signature.0[7] ^= 1;
     let statements = vec![scenario.signed(&finding, 0, in_force), forged];
-    raises(&mut scenario, Command::SubmitVerdict { finding: finding.clone(), statements }, true);
+    raises(
+        &mut scenario,
+        Command::SubmitVerdict { finding: finding.clone(), statements, last_contact: None },
+        true,
+    );
     let command = under(&scenario, MembershipId { index: in_force.index + 1, ..in_force });
     raises(&mut scenario, command, true);
     raises(&mut scenario, Command::PlanNext { verdict: 7 }, true);
@@ -317,6 +326,9 @@ fn a_lost_voter_is_replaced_when_no_verdict_is_pending() {
     });
     let finding = VoterFinding::Returned { site: name("site-b"), presence: 1 };
     let node = scenario.node(0);
-    scenario.federation.act(&node, Command::SubmitVerdict { finding, statements: signed.to_vec() });
+    scenario.federation.act(
+        &node,
+        Command::SubmitVerdict { finding, statements: signed.to_vec(), last_contact: None },
+    );
     assert_eq!(voters(&scenario), now);
 }

@@ -10,8 +10,9 @@ use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
     Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature,
     DistanceClass, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze,
-    LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed, SealedSecret, SignedDirective,
-    SignedFinding, Standby, Standing, Usage, VoterFinding, Window, Workload, WorkloadSpec,
+    LeaseLoss, LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed, SealedSecret,
+    SignedDirective, SignedFinding, Standby, Standing, Usage, VoterFinding, Window, Workload,
+    WorkloadSpec,
 };
 use verbund_model::{ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName};
 
@@ -861,7 +862,7 @@ impl Generator {
         if self.random.chance(4) {
             statements[0].signature.0[7] ^= 1;
         }
-        Some(Command::SubmitVerdict { finding, statements })
+        Some(Command::SubmitVerdict { finding, statements, last_contact: None })
     }
 
     fn open_lease(&mut self, scenario: &Scenario) -> Command {
@@ -904,7 +905,11 @@ impl Generator {
                 1 => CopyPhase::Failed { reason: "ImagePullBackOff".to_owned() },
                 _ => CopyPhase::Ready,
             };
-            copies.push(CopyReport { workload, epoch: self.epoch(copy.epoch), phase });
+            let since = state.time().saturating_sub(copy.epoch * 1_000);
+            let is_stop =
+                state.format() >= verbund_machine::OUTAGES && state.time().is_multiple_of(30);
+            let lease_loss = is_stop.then_some(LeaseLoss { since, is_observed: number > 1 });
+            copies.push(CopyReport { workload, epoch: self.epoch(copy.epoch), phase, lease_loss });
         }
         Some((agent, Command::ReportCopies { cluster, copies }))
     }

@@ -85,7 +85,12 @@ fn reports(state: &State, cluster: &ClusterName) -> Vec<Command> {
             CopyRole::Active
                 if copy.phase != CopyPhase::Ready && may_run(state, &workload.value, &copy) =>
             {
-                let copies = vec![CopyReport { workload: name, epoch, phase: CopyPhase::Ready }];
+                let copies = vec![CopyReport {
+                    workload: name,
+                    epoch,
+                    phase: CopyPhase::Ready,
+                    lease_loss: None,
+                }];
                 Some(Command::ReportCopies { cluster, copies })
             }
             CopyRole::Active | CopyRole::Standby => None,
