@@ -28,7 +28,7 @@ use crate::{WebUi, html, pages, routes};
 
 /// The pages that a portal serves, and its forms. Nothing else is served, so a new page is closed by
 /// default.
-const PAGES: [&str; 14] = [
+const PAGES: [&str; 16] = [
     "/",
     "/accessibility",
     "/messages",
@@ -43,8 +43,17 @@ const PAGES: [&str; 14] = [
     "/statements/*",
     "/workloads",
     "/workloads/*",
+    "/workloads/*/outages",
+    "/workloads/*/outages/*",
 ];
-const FORMS: [&str; 5] = ["/language", "/orders", "/orders/review", "/orders/*/*", "/statements"];
+const FORMS: [&str; 6] = [
+    "/language",
+    "/orders",
+    "/orders/review",
+    "/orders/*/*",
+    "/statements",
+    "/workloads/*/outages/*/report",
+];
 /// It is both a page and a form.
 const OUTPUT: &str = "/workloads/*/output";
 

@@ -12,7 +12,7 @@ use crate::pages::services::{
 use crate::pages::sites::{clusters, rules, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
-    changes, drain, drills, files, list, logs, moves, new_workload, secrets, workload,
+    changes, drain, drills, files, list, logs, moves, new_workload, outages, secrets, workload,
 };
 use crate::pages::{self, administration, audit};
 use crate::parts::me::Me;
@@ -39,6 +39,8 @@ pub fn pages() -> Pages {
         .at("/workloads/{name}", async |ui, [name], _| workload::one(&ui, &name).await)
         .at("/workloads/{name}/move", async |ui, [name], query| moves::page(&ui, &name, &query).await)
         .at("/workloads/{name}/drill", async |ui, [name], _| drills::page(&ui, &name).await)
+        .at("/workloads/{name}/outages", async |ui, [name], _| outages::page(&ui, &name, None).await)
+        .at("/workloads/{name}/outages/{number}", async |ui, [name, number], _| outages::page(&ui, &name, Some(&number)).await)
         .at("/workloads/{name}/files", async |ui, [name], _| files::page(&ui, &name).await)
         .at("/workloads/{name}/output", async |ui, [name], query| logs::page(&ui, &name, &query).await)
         .at("/workloads/{name}/secrets", async |ui, [name], _| secrets::page(&ui, &name).await)
@@ -101,6 +103,7 @@ pub fn forms() -> Forms {
         .at("/workloads/{name}/delete", async |ui, [name], form| workload::delete(&ui, &name, &form).await)
         .at("/workloads/{name}/stopped", async |ui, [name], form| workload::confirm_stopped(&ui, &name, &form).await)
         .at("/workloads/{name}/drill/report", async |ui, [name], _| drills::report(&ui, &name))
+        .at("/workloads/{name}/outages/{number}/report", async |ui, [name, number], _| outages::report(&ui, &name, &number).await)
         .at("/workloads/{name}/secrets", async |ui, [name], form| secrets::set(&ui, &name, &form).await)
         .at("/changes/{name}/close", async |ui, [name], form| changes::close(&ui, &name, &form).await)
 

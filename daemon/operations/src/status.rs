@@ -3,6 +3,7 @@
 mod causes;
 mod files;
 mod hooks;
+mod outages;
 mod placings;
 mod pod_security;
 mod sites;

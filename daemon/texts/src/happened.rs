@@ -15,8 +15,8 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
     ),
     (
         "the agent of cluster {} is silent, and its site is there: generation {} of its lease has ended",
-        "the agent of the cluster {0} does not answer, and its lease has ended (generation {1})",
-        "der Agent des Clusters {0} antwortet nicht, und seine Lease ist beendet (Generation {1})",
+        "the voters received no renewals from the cluster {0}, and ended its lease (generation {1})",
+        "die stimmberechtigten Knoten erhielten keine Verlängerung vom Cluster {0} und haben seine Lease beendet (Generation {1})",
     ),
     (
         "no copy may go on at cluster {}",

@@ -28,7 +28,7 @@ pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
 pub use parsing::{form, not_decimal, parse_error};
 pub use phrase::phrase;
-pub use time::{age, day, local, local_of, millis_of, naive, utc};
+pub use time::{age, day, duration, local, local_of, millis_of, naive, utc};
 pub use yaml::yaml;
 
 /// Includes the message files. Each has the same name and the same messages in both languages.
@@ -70,6 +70,7 @@ files!(
     "moves.ftl",
     "notice.ftl",
     "order.ftl",
+    "outage.ftl",
     "page.ftl",
     "people.ftl",
     "pki.ftl",

@@ -68,6 +68,20 @@ pub fn age(millis: Millis) -> String {
     }
 }
 
+/// Formats a measured duration: `23.4 s`, `5 min 12 s`, `3 h 5 min`.
+#[must_use]
+pub fn duration(millis: Millis) -> String {
+    let (seconds, minutes) = (millis / 1_000, millis / 60_000);
+    let separator = if crate::lang() == crate::Lang::De { ',' } else { '.' };
+
+    match (minutes, millis % 1_000 / 100) {
+        (0..2, 0) => format!("{seconds} s"),
+        (0..2, tenths) => format!("{seconds}{separator}{tenths} s"),
+        (2..120, _) => format!("{minutes} min {} s", seconds % 60),
+        _ => format!("{} h {} min", minutes / 60, minutes % 60),
+    }
+}
+
 fn timestamp(millis: Millis) -> Option<Timestamp> {
     Timestamp::from_millisecond(i64::try_from(millis).ok()?).ok()
 }
@@ -75,6 +89,12 @@ fn timestamp(millis: Millis) -> Option<Timestamp> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn durations_keep_two_units() {
+        let all = [60_000, 23_499, 312_900, 11_130_000].map(duration);
+        assert_eq!(all, ["60 s", "23.4 s", "5 min 12 s", "3 h 5 min"]);
+    }
 
     #[test]
     fn times_are_in_the_local_zone() {

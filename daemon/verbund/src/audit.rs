@@ -1,6 +1,7 @@
 //! `verbund audit`: lists, exports and verifies the audit log.
 
 mod list;
+mod outage;
 pub mod report;
 
 use std::io::{BufReader, Write as _};

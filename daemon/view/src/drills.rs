@@ -1,9 +1,10 @@
 //! The result of a drill.
 
+use verbund_operations::audit::outage::GoalResult;
 use verbund_operations::workloads::drill::Report;
 use verbund_texts::{local_of, t};
 
-use crate::Table;
+use crate::{Table, outages};
 
 pub fn table(report: &Report) -> Table {
     let time = |after: Option<u64>| after.map_or_else(|| "-".to_owned(), |ms| format!("{ms} ms"));
@@ -24,10 +25,14 @@ pub fn table(report: &Report) -> Table {
 
     let verdict = match report.within_rto {
         None if report.rto > 0 => "-".to_owned(),
-        None => t!("drill-no-rto"),
-        Some(true) => t!("drill-within", seconds = report.rto),
-        Some(false) => t!("drill-missed", seconds = report.rto),
+        None => outages::goal(GoalResult::NoGoal, 0),
+        Some(true) => outages::goal(GoalResult::Met, report.rto),
+        Some(false) => outages::goal(GoalResult::Missed, report.rto),
     };
     table.row(vec![t!("drill-rto"), verdict]);
+
+    if let Some(record) = &report.record {
+        outages::add_data(&mut table, record);
+    }
     table
 }

@@ -157,6 +157,10 @@ fn kept_objects(objects: &Value) -> String {
     stored_objects(objects, true)
 }
 
+fn outage_cause(resource: &Resource) -> String {
+    from_resource(resource).map_or_else(|_| "-".to_owned(), |outage| crate::outages::cause(&outage))
+}
+
 fn millis(value: &Value) -> String {
     value.as_u64().map_or_else(|| text(value), verbund_texts::local)
 }
@@ -548,6 +552,11 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-files", copied_files),
             column!("column-kept": "/status/clusters", kept_files),
             column!("workload-copied-secrets": "/status/secrets", fields),
+        ],
+        Kind::Outage => &[
+            column!("outage-began": "/status/began", millis),
+            column!("outage-ended": "/status/ended", millis),
+            column!("outage-cause", outage_cause),
         ],
         Kind::StoredData => &[
             column!("column-organisation": "/spec/organisation"),

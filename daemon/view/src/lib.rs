@@ -14,6 +14,7 @@ pub mod kinds;
 pub mod numbers;
 pub mod offers;
 pub mod orders;
+pub mod outages;
 mod paint;
 pub mod placements;
 pub mod proposals;

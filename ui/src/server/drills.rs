@@ -8,7 +8,8 @@ use parking_lot::Mutex;
 use verbund_client::from_resource;
 use verbund_model::resource::Placement;
 use verbund_model::view::Resource;
-use verbund_operations::workloads::drill::Report;
+use verbund_operations::cache::lists::Lists;
+use verbund_operations::workloads::drill::{Report, record};
 
 /// The last drill of each workload.
 #[derive(Default)]
@@ -47,6 +48,17 @@ impl Drills {
         if let Ok(placement) = from_resource::<Placement>(resource) {
             let elapsed = u64::try_from(drill.clock.elapsed().as_millis()).unwrap_or(u64::MAX);
             drill.runs = drill.report.note(&placement, elapsed);
+        }
+    }
+
+    /// Adds the federation's record to the report of the workload's drill, if there was one.
+    pub async fn add_record(&self, lists: &impl Lists, workload: &str) {
+        let begun = self.of(workload, |drill| (drill.report.workload.clone(), drill.version));
+        let Some((name, version)) = begun else { return };
+
+        let record = record(lists, &name, version).await;
+        if let Some(drill) = self.0.lock().get_mut(workload).filter(|one| one.version == version) {
+            drill.report.record = record;
         }
     }
 

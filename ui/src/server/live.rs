@@ -4,7 +4,6 @@
 mod omitted;
 mod polled;
 
-use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -17,7 +16,7 @@ use verbund_api::Status;
 use verbund_api::port::{Consistency, Formats};
 use verbund_api::wire::Omit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, Watched, from_resource, now};
+use verbund_client::{Client, Watched, now};
 use verbund_machine::planner::SiteLoss;
 use verbund_model::resource::{Millis, Workload};
 use verbund_model::view::{Kind, Resource};
@@ -27,7 +26,6 @@ use verbund_operations::cache::mirror::Mirror;
 
 use self::omitted::Fetched;
 use self::polled::Polled;
-use crate::server::arrivals::Arrivals;
 use crate::server::drills::Drills;
 
 /// How often a site is asked for its status.
@@ -53,7 +51,6 @@ pub struct Live {
 #[derive(Default)]
 pub struct Known {
     pub drills: Drills,
-    pub arrivals: Arrivals,
     resources: Arc<Mirror>,
     /// True if the mirror has all closed changes and incidents.
     has_closed: bool,
@@ -61,11 +58,10 @@ pub struct Known {
     /// A watch of all kinds leaves these out, so they have their own.
     data_copies: Mirror,
     stored_data: Mirror,
+    outages: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites.
     others: Mutex<Polled<Vec<Status>>>,
-    /// When each site was last heard before its latest silence. The log has only the verdict.
-    last_contacts: Mutex<BTreeMap<SiteName, Millis>>,
     losses: Mutex<Polled<Vec<SiteLoss>>>,
     formats: Mutex<Polled<Option<Formats>>>,
     update_error: Mutex<Option<String>>,
@@ -99,13 +95,13 @@ impl Known {
     pub fn note(&self, change: Option<(Kind, &str)>) {
         match change {
             Some((Kind::Placement, name)) => {
-                self.one(Kind::Placement, name).iter().for_each(|one| self.see_placement(one, true))
+                self.one(Kind::Placement, name).iter().for_each(|one| self.drills.see(one))
             }
             Some((Kind::Proposal, _)) => self.formats.lock().outdate(),
             Some(_) => {}
             None => {
                 *self.fetched.lock() = Fetched::default();
-                self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false))
+                self.every(Kind::Placement).iter().for_each(|one| self.drills.see(one))
             }
         }
         self.changed();
@@ -153,20 +149,6 @@ impl Known {
         let mut others = self.others.lock();
         let status = others.show().iter().find(|status| status.site == *site)?.clone();
         Some((others.at, status))
-    }
-
-    /// Returns when a site was last heard before its latest silence.
-    pub fn last_contact(&self, site: &SiteName) -> Option<Millis> {
-        self.last_contacts.lock().get(site).copied()
-    }
-
-    fn note_silences(&self, status: &Status) {
-        let silent =
-            status.sites.iter().filter(|site| site.nodes.iter().all(|node| !status.answers(node)));
-        self.last_contacts.lock().extend(silent.filter_map(|site| {
-            let ago = site.nodes.iter().filter_map(|node| node.last_seen_ms).min()?;
-            Some((site.site.clone(), status.now.saturating_sub(ago)))
-        }));
     }
 
     /// Returns what the loss of each site would mean.
@@ -229,14 +211,6 @@ impl Known {
         }
     }
 
-    /// Notes a state of a placement. `is_change` is false if the watch began with it.
-    fn see_placement(&self, resource: &Resource, is_change: bool) {
-        self.drills.see(resource);
-        if let Ok(placement) = from_resource(resource) {
-            self.arrivals.see(&placement, &resource.metadata.changed, is_change);
-        }
-    }
-
     async fn watch(&self, client: &Client) {
         loop {
             self.begin_watch();
@@ -274,7 +248,8 @@ impl Known {
     async fn watch_later_kinds(&self, client: &Client) {
         tokio::join!(
             self.watch_kind(client, Kind::DataCopy),
-            self.watch_kind(client, Kind::StoredData)
+            self.watch_kind(client, Kind::StoredData),
+            self.watch_kind(client, Kind::Outage)
         );
     }
 
@@ -301,6 +276,7 @@ impl Known {
         match kind {
             Kind::DataCopy => &self.data_copies,
             Kind::StoredData => &self.stored_data,
+            Kind::Outage => &self.outages,
             _ => &self.resources,
         }
     }
@@ -309,7 +285,6 @@ impl Known {
         loop {
             match client.status_with_delays().await {
                 Ok(status) => {
-                    self.note_silences(&status);
                     let before =
                         self.last_status.lock().replace(Arc::new(LastStatus { at: now(), status }));
                     let after = self.last_status();

@@ -1,7 +1,6 @@
 //! Access control, requests and responses, and the live state of the federation.
 
 pub mod answer;
-pub mod arrivals;
 pub mod charts;
 pub mod drains;
 pub mod drills;

@@ -13,12 +13,12 @@ use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_identity::{Head, SignatureVerifier, key_id};
 use verbund_machine::{AuditRecord, State};
-use verbund_model::resource::{KeyOwner, Millis, RegisteredKey};
+use verbund_model::resource::{Decider, KeyOwner, Millis, RegisteredKey};
 use verbund_model::view::Kind;
 use verbund_model::{FederationId, KeyId, SiteName, UserId};
 use verbund_texts::{Lang, Localised, t, utc};
 
-use super::{RecordCache, concerned, describe, failure, source};
+use super::{RecordCache, concerned, describe, failure, source, starts};
 use crate::cache::lists::Lists;
 pub use crate::documents::moment::EntrySelector;
 use crate::members::coordinators::called;
@@ -185,10 +185,9 @@ impl Listed {
         verifier: &dyn SignatureVerifier,
     ) -> Result<Self, Bad> {
         let mut entries = Vec::new();
-        let mut visit =
-            |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
+        let mut visit = |state: &State, record: &AuditRecord| push(&mut entries, state, record);
         let (report, state) = verify_state(export, options, verifier, &mut visit)?;
-        Ok(Self { report, entries, state })
+        Ok(Self::ending_at(report, entries, state))
     }
 
     /// Adds the entries of an export that continues this one. Fails with the first error in it.
@@ -197,11 +196,19 @@ impl Listed {
         export: impl Read,
         verifier: &dyn SignatureVerifier,
     ) -> Result<Self, Bad> {
-        let Self { report, mut entries, state } = self;
-        let mut visit =
-            |state: &State, record: &AuditRecord| entries.push(Recorded::of(state, record));
-        let (report, state) = verify_behind(export, (report, state), verifier, &mut visit)?;
-        Ok(Self { report, entries, state })
+        let mut entries = Vec::new();
+        let mut visit = |state: &State, record: &AuditRecord| push(&mut entries, state, record);
+        let (report, state) =
+            verify_behind(export, (self.report, self.state), verifier, &mut visit)?;
+
+        let mut all = Self::ending_at(report, entries, state);
+        all.entries.splice(..0, self.entries);
+        Ok(all)
+    }
+
+    fn ending_at(report: Report, mut entries: Vec<(Recorded, Localised)>, state: State) -> Self {
+        entries.last_mut().into_iter().for_each(|last| starts::add(last, &state));
+        Self { report, entries, state }
     }
 
     /// Returns true if all entries up to `to` are here.
@@ -217,6 +224,12 @@ impl Listed {
         let Report { federation, name, head, signed_by, anchored, .. } = self.report.clone();
         Listing { federation, name, head, signed_by, anchored, items, count, machines_left_out }
     }
+}
+
+/// Adds the entry for a record. `state` is the state before it, which shows what the last entry did.
+fn push(entries: &mut Vec<(Recorded, Localised)>, state: &State, record: &AuditRecord) {
+    entries.last_mut().into_iter().for_each(|last| starts::add(last, state));
+    entries.push(Recorded::of(state, record));
 }
 
 impl RecordFilter {
@@ -333,6 +346,13 @@ impl Recorded {
     /// Returns the author and the signers.
     fn people(&self) -> impl Iterator<Item = &Author> {
         self.author.iter().chain(&self.signers)
+    }
+}
+
+impl From<&Decider> for Author {
+    fn from(Decider { key, owner, subject }: &Decider) -> Self {
+        let (owner, subject) = (Some(owner.clone()), subject.clone());
+        Self { key: *key, owner, number: None, display_name: None, subject }
     }
 }
 

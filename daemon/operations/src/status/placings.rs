@@ -54,6 +54,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
     all.extend(of(&open.placements, &open.clusters, &silences));
+    all.extend(super::outages::issues(lists, &former, status.now).await);
     all.extend(super::pod_security::issues(&open.placements));
     all.extend(super::files::issues(lists, &open.placements, &open.clusters, &silences).await?);
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);

@@ -10,6 +10,8 @@ use verbund_model::resource::{
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{t, utc};
 
+use crate::audit;
+use crate::cache::lists::Lists;
 use crate::workloads::outage::Outage;
 use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, Origin, settled};
@@ -37,6 +39,9 @@ pub struct Report {
     /// What visitors noticed; `None` if that was not measured.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,
+    /// The federation's record of the drill; `None` if a copy was ready all the time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record: Option<audit::outage::Report>,
     /// The placement in which the log gave up the move.
     #[serde(skip)]
     ended: Option<Placement>,
@@ -98,6 +103,7 @@ impl Report {
             within_rto: None,
             seen: Vec::new(),
             outage: None,
+            record: None,
             ended: None,
             origin,
         }
@@ -119,6 +125,11 @@ impl Report {
         let is_short = outage.over && outage.longest <= u64::from(self.rto) * 1_000;
         self.within_rto = self.within_rto.map(|_| is_short);
         self.outage = Some(outage);
+    }
+
+    /// Returns true if the standby serves, and did so in time.
+    pub fn has_passed(&self) -> bool {
+        self.finished && self.within_rto != Some(false)
     }
 
     /// Records a state. Returns true while there is more to wait for.
@@ -165,6 +176,16 @@ impl Report {
             _ => true,
         }
     }
+}
+
+/// Returns the federation's record of the drill that the log has accepted at `index`.
+pub async fn record(
+    lists: &impl Lists,
+    workload: &WorkloadName,
+    index: u64,
+) -> Option<audit::outage::Report> {
+    let all = audit::outage::of_workload(lists, workload).await.ok()?;
+    all.into_iter().find(|report| report.outage.steps.iter().any(|step| step.index == index))
 }
 
 /// Describes how long the drill may take.
@@ -216,6 +237,7 @@ mod tests {
             within_rto: None,
             seen: vec![],
             outage: None,
+            record: None,
             ended: None,
             origin: None,
         }

@@ -13,7 +13,6 @@ page-show-workloads = Fachverfahren ansehen
 page-workloads-running = Fachverfahren in Betrieb
 page-sites-answering = Standorte erreichbar
 page-to-maintenance = Wartung
-page-step-last-contact = Letzter Kontakt mit { $site }
 page-not-verified = Noch nicht geprüft: Diese Einträge stammen von einem einzelnen Standort. Die Seite prüft gerade das ganze Protokoll und aktualisiert sich danach.
 page-newest-unverified = Neueste Einträge, noch nicht geprüft
 page-portal-source = Stand: { $at }

@@ -13,7 +13,6 @@ page-show-workloads = Show workloads
 page-workloads-running = Workloads that run
 page-sites-answering = Sites that answer
 page-to-maintenance = Maintenance
-page-step-last-contact = Last contact with { $site }
 page-not-verified = Not verified yet: these entries come from a single site. The page is verifying the whole log, and updates itself afterwards.
 page-newest-unverified = Newest entries, not verified yet
 page-portal-source = As of { $at }

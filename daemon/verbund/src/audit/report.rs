@@ -1,5 +1,5 @@
 //! `verbund audit report`: writes a report of an exclusion, from its reason to the open tasks, to
-//! print and file.
+//! print and file. With `--workload`, it reports on an outage instead.
 
 use std::path::PathBuf;
 
@@ -19,26 +19,32 @@ use crate::app::App;
 /// `audit report`
 #[derive(Args, Clone)]
 pub struct AuditReport {
-    #[arg(value_name = "NUMBER|HASH")]
-    pub directive: String,
-    #[arg(long, value_name = "FILE")]
-    pub out: PathBuf,
+    #[arg(value_name = "NUMBER|HASH", required_unless_present = "workload")]
+    pub directive: Option<String>,
+    #[arg(long, value_name = "WORKLOAD")]
+    pub workload: Option<verbund_model::WorkloadName>,
+    #[arg(long, value_name = "FILE", required_unless_present = "workload")]
+    pub out: Option<PathBuf>,
     #[arg(long, value_name = "FILE")]
     pub export: Option<PathBuf>,
 }
 
 pub async fn run(app: &App, args: &AuditReport) -> Result<Exit, Failure> {
-    not_there(&args.out)?;
+    if let Some(workload) = &args.workload {
+        let (out, export) = (args.out.as_deref(), args.export.as_deref());
+        return super::outage::run(app, workload, args.directive.as_deref(), out, export).await;
+    }
+
+    let (directive, out) =
+        (args.directive.clone().unwrap_or_default(), args.out.clone().unwrap_or_default());
+    not_there(&out)?;
     let report = match &args.export {
-        Some(path) => Report::of_export(open(path)?, &args.directive)?,
-        None => Report::of(&*app.client()?, &args.directive).await?,
+        Some(path) => Report::of_export(open(path)?, &directive)?,
+        None => Report::of(&*app.client()?, &directive).await?,
     };
-    verbund_config::files::create(
-        &args.out,
-        html(&report.exclusion, report.view.as_ref()).as_bytes(),
-    )?;
+    verbund_config::files::create(&out, html(&report.exclusion, report.view.as_ref()).as_bytes())?;
     let (path, open) =
-        (args.out.display().to_string(), still_open(&report.exclusion, report.view.as_ref()));
+        (out.display().to_string(), still_open(&report.exclusion, report.view.as_ref()));
     let (directive, index) = (report.exclusion.hash, report.exclusion.head.index);
     let value = json!({ "file": path, "directive": directive, "index": index, "open": open });
     app.output

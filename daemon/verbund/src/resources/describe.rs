@@ -9,10 +9,11 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_model::resource::Contact;
 use verbund_model::view::{Kind, Resource};
+use verbund_operations::audit::outage;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::resource::{by_prefix, is_digest, missing};
 use verbund_texts::{local_of, t};
-use verbund_view::Table;
+use verbund_view::{Table, outages};
 
 use super::get::{Get, full_name};
 use crate::app::App;
@@ -117,11 +118,23 @@ async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit,
         return print(&text).map(|()| Exit::Ok);
     }
 
+    if kind == Kind::Outage {
+        let report = outage::Report::new(from_resource(&resource)?, verbund_client::now());
+        return print(&outages::text(&report, &[])).map(|()| Exit::Ok);
+    }
+
     let mut table = facts(&resource);
     if kind == Kind::Organisation
         && let Some(read) = client.get(Kind::Contact, name).await?
     {
         table.fact(t!("column-contact"), from_resource::<Contact>(&read.value)?.contact);
+    }
+    if kind == Kind::Change {
+        for report in outage::of_change(client, &from_resource(&resource)?).await? {
+            let command = outage::command(&report.outage.workload, Some(report.outage.number));
+            table
+                .fact(t!("outage-of-change"), format!("{} ({command})", outages::summary(&report)));
+        }
     }
     print(&table.render())?;
     if kind == Kind::Evidence {

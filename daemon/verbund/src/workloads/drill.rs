@@ -14,8 +14,9 @@ use verbund_config::files;
 use verbund_model::WorkloadName;
 use verbund_model::resource::Placement;
 use verbund_operations::action::Loss;
+use verbund_operations::audit::outage::command;
 use verbund_operations::web;
-use verbund_operations::workloads::drill::{Report, predicted};
+use verbund_operations::workloads::drill::{Report, predicted, record};
 use verbund_operations::workloads::moves::preparation::Progress;
 use verbund_operations::workloads::moves::{Preview, Request, preview};
 use verbund_operations::workloads::outage::{LAST_WAIT, Service};
@@ -100,6 +101,9 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
         // A user who interrupts the drill does not want to wait.
         report.add(visitors.end(if watched.is_some() { LAST_WAIT } else { Duration::ZERO }).await);
     }
+    if watched.is_some() {
+        report.record = record(&*client, name, version).await;
+    }
 
     let path = args.report.clone().unwrap_or_else(|| report.file_name().into());
     files::create(&path, &serde_json::to_vec_pretty(&report)?).map_err(|error| {
@@ -114,6 +118,12 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     }
     app.output.value(&report, || table(&report).render())?;
     say(&t!("drill-report", path = path.display().to_string()));
+    if let Some(record) = &report.record {
+        say(&t!("outage-report-line", command = command(name, Some(record.outage.number))));
+    }
+    if report.has_passed() {
+        say(&t!("outage-drill-passed"));
+    }
 
     watched.transpose()?;
     if let Some(failure) = report.failure() {

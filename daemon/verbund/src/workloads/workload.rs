@@ -13,6 +13,7 @@ use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{ClusterName, OrgName, WorkloadName};
 use verbund_operations::action::Loss;
+use verbund_operations::audit::outage;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::members::hand_over;
@@ -242,6 +243,8 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
     };
     let (found, reported) = tokio::join!(everywhere(client, name), kept::rows_of(client, name));
 
+    let outages = outage::of_workload(client, name).await?;
+
     let failover = from_resource::<Workload>(&resource)?.spec.failover;
     let local =
         reported.iter().filter_map(|row| LocalClaims::of(row, placement.as_ref()?, failover));
@@ -249,14 +252,22 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
 
     let value = json!({
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
-        "data": found.as_ref().ok(),
+        "data": found.as_ref().ok(), "lastOutage": outages.first(),
     });
     let text =
         screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
             + &data::screen(name, &found, &reported)
-            + &local;
+            + &local
+            + &outages.first().map(last_outage).unwrap_or_default();
     app.output.value(&value, || text)?;
     Ok(Exit::Ok)
+}
+
+fn last_outage(report: &outage::Report) -> String {
+    let summary = t!("outage-last-line", summary = verbund_view::outages::summary(report));
+    let command =
+        t!("outage-report-line", command = outage::command(&report.outage.workload, None));
+    format!("\n{summary}\n{command}\n")
 }
 
 /// Shows the data that a deleted workload has left. The exit code remains that for a missing

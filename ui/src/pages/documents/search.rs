@@ -26,7 +26,8 @@ const PAGES: [(Kind, &str); 11] = [
     (Kind::Change, "/changes"),
 ];
 /// Kinds that only add to another resource of the same name.
-const REPEATED: [Kind; 7] = [
+const REPEATED: [Kind; 8] = [
+    Kind::Outage,
     Kind::StoredData,
     Kind::Placement,
     Kind::Replication,

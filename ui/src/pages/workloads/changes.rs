@@ -4,13 +4,15 @@ use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::ChangeTicket;
 use verbund_model::view::Kind;
+use verbund_operations::audit::outage;
 use verbund_operations::workloads::ticket;
 use verbund_texts::{local_of, t};
+use verbund_view::outages;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Head, Page, Tone};
 use crate::parts::me::Me;
-use crate::parts::{path, reviews, section};
+use crate::parts::{path, reviews, section, timeline};
 use crate::server::input::Input;
 
 /// Shows the change under which a workload moved. Emergency changes stay open until somebody has
@@ -29,6 +31,10 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let head = Head { state: Some(state), figures, ..Head::default() };
 
     let mut rows = vec![(t!("page-what"), reviews::cause(ui, &change.description).into())];
+    for report in outage::of_change(&ui.live, &change).await? {
+        let link = Cell::link(outages::summary(&report), timeline::address(&report));
+        rows.push((t!("outage-of-change"), link));
+    }
     if !change.review.is_empty() {
         rows.push((t!("page-review"), change.review.into()));
     }

@@ -13,7 +13,7 @@ use verbund_view::drills;
 use crate::WebUi;
 use crate::html::{Block, Cell, Form, Page, Section, Table, Tone};
 use crate::pages::Done;
-use crate::parts::{facts, heading, path, section, tenths, workloads};
+use crate::parts::{facts, heading, path, section, tenths, timeline, workloads};
 use crate::server::drills::Drill;
 
 /// How the log begins the description of the change under which a drill moves a workload.
@@ -25,6 +25,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     }
     let placement: Option<Placement> =
         ui.live.one(Kind::Placement, name).map(|resource| from_resource(&resource)).transpose()?;
+    ui.live.drills.add_record(&ui.live, name).await;
     let shown = ui.live.drills.of(name, |drill| (state(drill), result(name, drill)));
     let none = || (Block::alert(Tone::Info, t!("page-drill-none")), vec![begin(name)]);
     let (state, mut sections) = shown.unwrap_or_else(none);
@@ -91,9 +92,11 @@ fn result(name: &str, drill: &Drill) -> Vec<Section> {
         next.push(Block::Form(Form { action, button, ..Form::default() }));
     }
 
+    let seen = || section("seen", t!("page-drill-seen"), vec![Block::Table(seen)]);
+    let recorded = |record| Section { title: t!("report-course"), ..timeline::show(record) };
     vec![
         section("result", t!("page-drill-result"), vec![facts(drills::table(report))]),
-        section("seen", t!("page-drill-seen"), vec![Block::Table(seen)]),
+        report.record.as_ref().map_or_else(seen, recorded),
         section("next", t!("page-next"), next),
     ]
 }

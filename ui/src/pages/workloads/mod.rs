@@ -8,5 +8,6 @@ pub mod list;
 pub mod logs;
 pub mod moves;
 pub mod new_workload;
+pub mod outages;
 pub mod secrets;
 pub mod workload;

@@ -11,6 +11,7 @@ use verbund_model::resource::{
     ChangeKind, ChangeTicket, CopyRole, Incident, Placement, UserRole, Workload,
 };
 use verbund_model::view::Kind;
+use verbund_operations::audit::outage;
 use verbund_operations::resource::deletion;
 use verbund_operations::workloads::kept::{KeptData, LocalClaims, rows_of};
 use verbund_operations::workloads::{placing, unconfirmed, volumes, why};
@@ -58,7 +59,8 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let moves = if is_mine { moves(ui, &workload, placement.as_ref()) } else { Vec::new() };
     let mut sections = vec![runs(ui, placement.as_ref())];
     sections.extend((!shop.me.is_visitor).then(|| ways(&workload, moves.clone(), is_mine)));
-    sections.extend(placement.as_ref().and_then(|placement| timeline::show(ui, placement)));
+    let outages = outage::of_workload(&ui.live, &workload.name).await?;
+    sections.extend(outages.first().map(timeline::show));
     sections.push(standby);
     sections.push(match report {
         Ok(report) => matrix(&report),
@@ -66,6 +68,7 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
             section("why", t!("page-why"), vec![Block::Text(failure.problem().to_owned())])
         }
     });
+    sections.push(timeline::list(&outages));
     sections.push(match has_history {
         Ok(()) => history(ui, name),
         Err(failure) => section("history", t!("page-history"), vec![unread(failure)]),
@@ -168,7 +171,7 @@ async fn head(
             (t!("page-overview"), &["runs", "timeline", "ways", "kept"]),
             (t!("column-standby"), &["standby"]),
             (t!("page-placement"), &["why"]),
-            (t!("page-order-history"), &["history"]),
+            (t!("page-order-history"), &["outages", "history"]),
             (t!("page-facts"), &["facts"]),
         ],
     })
