@@ -55,6 +55,7 @@ Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault an
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
   files          the rsync recipe of release 0.3 still works, with a failover and the way back (root)
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
+  outages        the report on an outage agrees with the pause in a container's writes (root); TIMINGS=quick
   pipeline       the example pipeline in gitlab-ci-local, with faults; moving in from Argo CD and Helm (root); ONLY=jobs,moving-in RUNS=50
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
   update         a federation of each release in FROM='0.4 0.3 0.2' is updated site by site, with RATE=200 writes per second
@@ -66,7 +67,7 @@ Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault an
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root); PARTS=image
 endef
-e2e_names = long data data-controls applications files fencing pipeline restarts update rules charts clients portal sign-in tools packages
+e2e_names = long data data-controls applications files fencing outages pipeline restarts update rules charts clients portal sign-in tools packages
 
 # The options of each short form. A suite without options is short anyway.
 short_long = ONLY='daemon_that_stays_away_counts_as_lost restart_moves_no_workload isolated_site_keeps_only_parallel_workloads'
@@ -74,6 +75,7 @@ short_data = ONLY=link-cut,without-rule2 RUNS=1
 short_data-controls = ONLY=unsafe-role
 short_applications = APPS=dovecot ONLY=failovers,file-deleted RUNS=1
 short_fencing = RUNS=2
+short_outages = TIMINGS=quick
 short_pipeline = ONLY=broken-image
 short_restarts = TIMES=1
 short_update = FROM=0.4 RATE=50 BETWEEN=300
@@ -271,6 +273,10 @@ test-files: kubernetes postgres
 test-fencing: kubernetes
 	$(with_e2e)
 	$(e2e) fencing --runs $(or $(RUNS),10)
+
+test-outages: kubernetes
+	$(with_e2e)
+	$(e2e) outages $(TIMINGS:%=--timings %)
 
 test-pipeline: kubernetes helm
 	$(need) unbound git $(call full,$(keycloak_packages) docker-registry umoci python3)

@@ -34,7 +34,7 @@ impl fmt::Display for Loss {
 impl Loss {
     pub const ALL: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilledThenCut];
 
-    pub(crate) async fn strike(self, federation: &mut Federation, victim: usize) -> Result<()> {
+    pub async fn strike(self, federation: &mut Federation, victim: usize) -> Result<()> {
         let name = federation.name(victim).to_owned();
         match self {
             Self::LinkCut => federation.testbed.cut_off(&name),
@@ -46,7 +46,7 @@ impl Loss {
         }
     }
 
-    pub(crate) async fn mend(self, federation: &mut Federation, victim: usize) -> Result<()> {
+    pub async fn mend(self, federation: &mut Federation, victim: usize) -> Result<()> {
         let name = federation.name(victim).to_owned();
         federation.testbed.reconnect(&name)?;
         if self == Self::PowerOff {

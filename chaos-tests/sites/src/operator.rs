@@ -70,6 +70,14 @@ impl Federation {
         self.cli().json(&[&["--context", OPERATOR, "get"], what].concat())
     }
 
+    /// Returns the report on a workload's newest outage. Fails while that lasts.
+    pub fn outage(&self, workload: &str) -> Result<Value> {
+        let report = ["--context", OPERATOR, "audit", "report", "--workload", workload];
+        let outage = self.cli().json(&report)?["outage"].take();
+        ensure!(outage["ended"].is_u64(), "no outage has ended: {outage}");
+        Ok(outage)
+    }
+
     /// Returns the output of `verbund status`.
     pub fn status(&self) -> Result<String> {
         let said = self.say(&["status"])?;

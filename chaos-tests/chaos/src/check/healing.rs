@@ -111,6 +111,7 @@ fn look(world: &mut World, before: &Progress) -> Result<()> {
 
     nodes(world)?;
     workloads(world)?;
+    outages(world)?;
     orders(world)?;
     evidence(world)?;
 
@@ -232,6 +233,17 @@ fn workloads(world: &World) -> Result<()> {
         }
     }
     names(world, &addresses.into_iter().collect())
+}
+
+/// No outage lasts of a workload that runs.
+fn outages(world: &World) -> Result<()> {
+    let all = world.get(&mut world.connect(world.any_node()?)?, "/v1/outages?limit=1000")?;
+    let runs = |name: &Value| name.as_str().is_some_and(|name| world.workloads.contains_key(name));
+
+    let mut items = all["items"].as_array().into_iter().flatten();
+    let open = items.find(|one| one["status"]["ended"].is_null() && runs(&one["spec"]["workload"]));
+    ensure!(open.is_none(), "an outage has not ended: {open:?}");
+    Ok(())
 }
 
 /// The name server of every node answers with these names and addresses.

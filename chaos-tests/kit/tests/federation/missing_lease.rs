@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use verbund_kit::{Browser, Federation, Ui, Workload, metrics, until_async};
+use verbund_kit::{Browser, Federation, Said, Serving, Ui, Workload, metrics, until_async};
 use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode};
 
 use crate::site_loss::{BOUND, federation};
@@ -117,8 +117,23 @@ async fn open_lease_without_grants_raises_the_alarm() {
     let listed = placements(&federation).unwrap();
     assert!(listed.contains("s1-1 (must stop: the cluster holds no lease)"), "{listed}");
 
+    let is_stopped = || async {
+        let serving = Serving::read(&federation.sites[0].clusters)?;
+        ensure!(serving.now("kfz").is_empty(), "kfz runs");
+        Ok(())
+    };
+    until_async("the stop of kfz", BOUND, is_stopped).await.unwrap();
+
+    let returned = verbund_kit::author::now();
     for site in [1, 2] {
         federation.start(site).await.unwrap();
     }
     expect_alarm(&federation, 0, None).await;
+
+    // The log could record nothing while the copy was stopped.
+    let report = ["--context", "s1", "audit", "report", "--workload", "kfz", "-o", "json"];
+    let has_ended = |said: &Said| said.code == 0 && said.json()["outage"]["ended"].is_u64();
+    let outage = federation.cli.until(&report, has_ended).json()["outage"].take();
+    assert!(outage["cause"] == "noLease" && outage["isBeginKnown"] == true, "{outage}");
+    assert!(outage["began"].as_u64() < Some(returned), "{outage}");
 }

@@ -39,7 +39,6 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.click("#plan button").await?;
     page.until("#runs", "a Plattformbetreiber of s3 can confirm it").await?;
 
-    // A page learns of the last contact only while the silent site is a member.
     page.until("#timeline .axis li:first-child", "Last contact with s3").await?;
     federation.exclude(2, 0, &[])?;
     page.until("#runs", "A coordinator must confirm").await?;
@@ -53,5 +52,8 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     page.click("#runs button").await?;
     page.until("#runs .good", "ready").await?;
     page.until("#timeline .axis", "The other sites found s3 lost").await?;
-    page.until("#timeline .axis li:last-child", "was ready").await.map(drop)
+    page.until("#timeline .axis li:last-child", "was ready").await?;
+    page.click("#timeline a[href*='/outages/']").await?;
+    page.until("#facts", "o1/admin").await?;
+    page.until("#doubts", "whether users still reached s3-1").await.map(drop)
 }

@@ -291,7 +291,7 @@ async fn outgrown_standby(
 
 async fn timeline(page: &Browser) -> Result<()> {
     page.go("/workloads/kfz").await?;
-    page.until("#timeline", "From the first step to the last").await?;
+    page.until("#timeline", "The site s3 was lost. Duration:").await?;
     page.until("#timeline .axis", "The other sites found s3 lost").await?;
     page.until("#timeline .axis", "was told to").await?;
     page.until("#timeline .axis li:last-child", "was ready").await?;

@@ -244,6 +244,44 @@ fn expect_moved_by_the_lease(replay: &Replay, workload: &str, cluster: &str) {
     assert_ne!(last.cluster.as_str(), cluster);
 }
 
+/// Checks what the workloads of [`three_kinds`] leave of the loss of a site: the report, the same one
+/// from an export, and lines in the audit log and in the descriptions.
+fn expect_evidence(federation: &Federation, context: &str, lost: usize) {
+    let (cli, site) = (&federation.cli, &federation.sites[lost]);
+    let words = |line: &str| format!("--context {context} {line}");
+    let call = |line: &str| cli.call(&Vec::from_iter(words(line).split(' ')));
+
+    let report = call("audit report --workload fenced -o json").expect(0).json()["outage"].take();
+    assert_eq!(report["cause"]["siteLost"]["site"], *site.name, "{report}");
+    assert!(report["isBeginKnown"] == true && report["ended"].is_u64(), "{report}");
+
+    let text = call("audit report --workload fenced --out outage.html").expect(0).out;
+    let confirmed = format!("{}/admin confirmed that the copy on", site.organisation);
+    let page = std::fs::read_to_string(cli.path("outage.html")).unwrap();
+    assert!(text.contains(&confirmed) && page.contains(&confirmed), "{text}");
+    call("audit report --workload fenced --out outage.html").expect(1);
+    call("audit report --workload fenced 1").expect(1);
+    call("audit report --workload unknown").expect(1);
+
+    let change = report["change"].as_str().unwrap();
+    for line in ["describe workload fenced", &format!("describe change {change}")] {
+        let said = call(line).expect(0).out;
+        assert!(said.contains(&format!("was lost; {} → ", site.clusters[0].name)), "{said}");
+    }
+
+    // An export ends where a majority of sites has signed the log.
+    let end = report["steps"].as_array().unwrap().last().unwrap()["index"].as_u64();
+    let list = words("audit list -o json");
+    cli.until(&Vec::from_iter(list.split(' ')), |said| {
+        said.json()["head"]["index"].as_u64() >= end
+    });
+    assert!(call("audit list").expect(0).out.contains("told to start: guarded on"));
+
+    call("audit export --out outage.audit").expect(0);
+    let again = call("audit report --workload fenced --export outage.audit -o json").expect(0);
+    assert_eq!(again.json()["outage"], report);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn exclusive_workload_moves_only_after_fencing() {
     let (mut federation, operator) = federation().await;
@@ -309,6 +347,8 @@ async fn exclusive_workload_moves_only_after_fencing() {
     ];
     federation.cli.run(&confirm).unwrap();
     placements.until("fenced", BOUND, |all| elsewhere(all, "fenced", &cluster)).await.unwrap();
+
+    expect_evidence(&federation, &context, site);
 
     federation.bring_back(site).await.unwrap();
     let all = ["guarded", "fenced", "parallel"].map(str::to_owned);

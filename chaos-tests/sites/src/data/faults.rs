@@ -32,7 +32,7 @@ pub(super) async fn lose_active(trial: &mut Trial, roles: Roles, loss: Loss) -> 
     let lost = trial.client.now();
     trial.answers(roles.standby).await?;
     sleep(AFTERMATH).await;
-    let reported = trial.reported()?;
+    let reported = trial.reported()? + &outage_report(trial, trial.gap_since(begin)).await?;
     if loss == Loss::LinkCut {
         application_ends(trial, roles.active).await?;
     }
@@ -42,6 +42,19 @@ pub(super) async fn lose_active(trial: &mut Trial, roles: Roles, loss: Loss) -> 
     // This is stricter than "after the promotion", which is seconds later.
     expect_no_rows(trial, roles.active, lost)?;
     Ok(Outcome { gap: trial.gap_since(begin), recovery, led, reported, ..Outcome::default() })
+}
+
+/// Returns the report on the last outage, beside the client's measurement. It must not claim a loss
+/// of rows.
+async fn outage_report(trial: &Trial, gap: Option<Duration>) -> Result<String> {
+    let outage = until("the end of the outage in its report", async || trial.outage(NAME)).await?;
+    ensure!(outage["rows"] == "nothing" && outage["rpoResult"] == "met", "{outage}");
+
+    let text = trial.run(&["audit", "report", "--workload", NAME])?;
+    Ok(format!(
+        "$ verbund audit report\n{text}The client measured {:.1?}.\n",
+        gap.unwrap_or_default()
+    ))
 }
 
 /// Waits until the application no longer runs at `member`.

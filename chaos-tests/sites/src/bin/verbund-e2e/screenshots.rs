@@ -226,7 +226,7 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
 
     // An outage leaves a timeline, and changes to review.
     federation.lose(2)?;
-    browser.until("#timeline", "From the first step to the last").await?;
+    browser.until("#timeline .axis li:last-child", "was ready").await?;
     federation.bring_back(2).await?;
     browser.until_gone("#frame-messages .alert").await?;
 
@@ -244,6 +244,7 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
         "/workloads/melderegister/move?how=drill",
         "/workloads/melderegister/move?how=relocate",
         "/workloads/melderegister/drill",
+        "/workloads/melderegister/outages",
         "/workloads/melderegister/secrets",
         "/workloads/melderegister/output",
         "/coordinators",
