@@ -10,6 +10,8 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::Hash;
+use verbund_model::local::Date;
+use verbund_operations::documents::moment::in_iso_order;
 use verbund_texts::t;
 
 /// The maximum size of a form in bytes. A certificate with its annexes fits.
@@ -61,6 +63,21 @@ impl Input {
         self.get(name)
             .parse()
             .map_err(|error: T::Err| self.blame(name, error.into().exit_with(Exit::Usage)))
+    }
+
+    /// Parses a day, in German or English order. If that fails, the field is blamed.
+    pub fn date(&self, name: &'static str) -> Result<Date, Failure> {
+        let wrong =
+            |_| self.blame(name, Failure::usage(t!("page-not-a-day", got = self.get(name))));
+        in_iso_order(self.get(name)).parse().map_err(wrong)
+    }
+
+    /// Returns a copy in which a field has another text.
+    pub fn with(&self, field: &str, text: String) -> Self {
+        let mut entries = self.entries.clone();
+        entries.retain(|entry| entry.field != field);
+        entries.push(Entry::text((field.to_owned(), text)));
+        Self { entries, faults: Arc::clone(&self.faults) }
     }
 
     /// Notes that a failure is about a field, and returns it.

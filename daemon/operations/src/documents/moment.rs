@@ -64,9 +64,14 @@ impl FromStr for Moment {
 }
 
 impl Moment {
-    /// Parses a date, a date with a time of day in `zone`, or a time in RFC 3339.
+    /// Parses a date, a time of day in `zone` with or without a date, or a time in RFC 3339.
     fn read(text: &str, zone: &TimeZone) -> Option<Self> {
-        let text = text.trim();
+        let mut text = in_iso_order(text);
+        // The web interface prints the times of today without their date.
+        if text.find(':') == Some(2) {
+            text = format!("{} {text}", zone.to_datetime(Timestamp::now()).date());
+        }
+
         // Verbund prints a space before the offset.
         if let Ok(at) = text.replace(" +", "+").replace(" -", "-").parse::<Timestamp>() {
             return Self::between(at, at.checked_add(1.second()).ok()?);
@@ -85,6 +90,20 @@ impl Moment {
     fn between(first: Timestamp, next: Timestamp) -> Option<Self> {
         let millis = |time: Timestamp| u64::try_from(time.as_millisecond()).ok();
         Some(Self { first: millis(first)?, last: millis(next)?.checked_sub(1)? })
+    }
+}
+
+/// Rewrites a German date, as in `07.01.2027` or `7.1.2027, 14:30 Uhr`, in the order of ISO 8601.
+/// Leaves other forms as they are.
+#[must_use]
+pub fn in_iso_order(text: &str) -> String {
+    let text = text.trim().trim_end_matches("Uhr").trim_end();
+    let (date, time) = text.split_once([',', ' ']).unwrap_or((text, ""));
+    match date.split('.').collect::<Vec<_>>()[..] {
+        [day, month, year] if year.len() == 4 => {
+            format!("{year}-{month:0>2}-{day:0>2} {}", time.trim()).trim_end().to_owned()
+        }
+        _ => text.to_owned(),
     }
 }
 
@@ -118,8 +137,26 @@ mod tests {
         );
         assert_eq!(read("2026-12-15 04:10:07 +01:00"), read("2026-12-15T03:10:07Z"));
 
-        for wrong in ["", "yesterday", "2026-13-01", "15.12.2026", "2026-12"] {
+        for wrong in ["", "yesterday", "2026-13-01", "31.02.2026", "15.12.26", "2026-12"] {
             assert_eq!(read(wrong), None, "{wrong}");
+        }
+    }
+
+    #[test]
+    fn times_are_read_as_the_page_prints_them() {
+        let read = |text: &str| Moment::read(text, &TimeZone::UTC).unwrap();
+        assert_eq!([read("07.01.2027"), read("7.1.2027")], [read("2027-01-07"); 2]);
+
+        for lang in [verbund_texts::Lang::De, verbund_texts::Lang::En] {
+            let (full, today) = verbund_texts::within(lang, || {
+                let full = t!("page-time", year = "2027", month = "01", day = "07", time = "14:30");
+                (full, t!("page-time-today", time = "14:30:07"))
+            });
+            assert_eq!(read(&full), read("2027-01-07T14:30"));
+
+            let first = read(&today).first;
+            assert_eq!(first % 86_400_000, 52_207_000);
+            assert!(first.abs_diff(verbund_client::now()) < 86_400_000);
         }
     }
 

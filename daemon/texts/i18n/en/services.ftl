@@ -150,6 +150,7 @@ page-offer-title = Title
 page-offer-summary-hint = One sentence for the card in the catalogue.
 page-offer-supported = Supported until
 page-offer-date-hint = Such as 2031-12-31.
+page-not-a-day = "{ $got }" is not a day such as 2031-12-31.
 page-offer-list-hint = Separate several items with commas.
 page-offer-address-hint = An address that begins with https://.
 page-offer-usual-hours = Mon-Fri 8-17

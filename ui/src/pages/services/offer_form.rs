@@ -215,7 +215,7 @@ fn document(form: &Input) -> Value {
         "category": form.get("category"),
         "version": form.parse::<verbund_model::catalogue::OfferVersion>("version").ok(),
         "orderableFrom": format!("{}-01", Month::of(now())),
-        "supportedUntil": form.parse::<verbund_model::local::Date>("supported").ok(),
+        "supportedUntil": form.date("supported").ok(),
         "includes": list("includes"),
         "promises": {
             "zone": form.get("zone"),
