@@ -169,6 +169,7 @@ impl WebUi {
         let query = Input::of_query(uri.query().unwrap_or_default());
         if let Some(submitted) = self.answers.input(uri.path(), query.get(kept::INPUT)) {
             submitted.restore(page);
+            self.stamp_again(page, &submitted.action);
         }
     }
 

@@ -10,7 +10,7 @@ use crate::server::input::Input;
 use crate::server::shown;
 
 /// The hidden field with a hash of each initial value.
-const INITIAL: &str = "initial";
+pub const INITIAL: &str = "initial";
 
 /// What a user has submitted.
 #[derive(Clone)]
@@ -63,6 +63,7 @@ impl Submitted {
 
     /// Puts each fault before its field, and the refusal above all of them.
     fn mark(&self, form: &mut Form) {
+        form.fields.retain(|field| !matches!(field, Field::Refusal { .. } | Field::Fault(_)));
         let (faults, mut fields) = (self.input.faults(), Vec::new());
         for (number, field) in numbered(&mut form.fields) {
             let fault =

@@ -53,7 +53,12 @@ impl Shown {
     }
 
     pub fn field(&self) -> Field {
-        Field::Hidden(FIELD, serde_json::to_string(self).unwrap_or_default())
+        Field::Hidden(FIELD, self.text())
+    }
+
+    /// Returns the value of [`Self::field`].
+    pub fn text(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
     }
 
     /// Fails with each value that differs from what a form has shown. Programs that submit a form
@@ -88,6 +93,18 @@ impl WebUi {
             form.fields.extend(self.subject(&form.action).map(|shown| shown.field()));
             if form.fields.iter().any(|field| matches!(field, Field::Hidden(FIELD, _))) {
                 form.fields.push(refused::initial_values(form));
+            }
+        }
+    }
+
+    /// Brings the form with this action up to date, on a page that was built earlier. Its refusal
+    /// names each difference, so the user has seen them. Otherwise it would be refused for good.
+    pub fn stamp_again(&self, page: &mut Page, action: &str) {
+        let Some(present) = self.subject(action) else { return };
+        let forms = page.forms().into_iter().filter(|form| form.action == action);
+        for field in forms.flat_map(|form| &mut form.fields) {
+            if matches!(field, Field::Hidden(FIELD, _)) {
+                *field = present.field();
             }
         }
     }

@@ -58,7 +58,23 @@ async fn customer_is_bound_only_to_what_she_has_seen() -> Result<()> {
         .says(&["B-2", LEITWEG])?;
 
     customer.go(DB)?.says(&["The service runs until", "The data is deleted on"])?;
-    change_made_meanwhile(customer, provider)
+    change_made_meanwhile(customer, provider)?;
+    stale_answer(&market, provider)
+}
+
+/// A form on the page that answered an earlier one is refused once after its subject has changed.
+fn stale_answer(market: &Market<'_>, operator: &mut Visitor) -> Result<()> {
+    const ADD: &str = "/add-cluster";
+    let (form, wrong) = (operator.go("/sites/s1/add-cluster")?, [("name", "Kein Name")]);
+    let answer = operator.submit(&form, ADD, &wrong)?;
+    market.run(PROVIDER, "update site s1 --land DE-SL")?;
+    operator.until("/resources/sites/s1", &["DE-SL"])?;
+
+    let refused = operator.submit(&answer, ADD, &wrong)?;
+    refused.says(&["is now DE-SL"])?;
+    let again = operator.submit(&refused, ADD, &wrong)?.text();
+    ensure!(!again.contains("is now DE-SL") && again.contains("Kein Name"), "{again}");
+    Ok(())
 }
 
 /// The provider makes a waiting change while the review of the next one is open.
@@ -152,7 +168,10 @@ fn changed_offer(market: &Market<'_>, customer: &mut Visitor) -> Result<()> {
     }
     ensure!(market.say(CUSTOMER, "get order melde-db")?.code != 0);
 
-    customer.order(FORM, &[("name", "melde-db")])?.says(&["800.00 €", "36 months"])?;
+    // The refusal comes with the new summary, which can be confirmed.
+    let renewed = customer.submit(&review, "/orders", &[])?;
+    renewed.says(&["Step 2 of 2", "Net per month 800.00 €"])?;
+    customer.submit(&renewed, "/orders", &[])?.says(&["800.00 €", "36 months"])?;
     customer.until(DB, &["The service is provided"]).map(drop)
 }
 
@@ -161,15 +180,19 @@ fn stale_form(market: &Market<'_>, customer: &mut Visitor) -> Result<()> {
     let path = format!("{DB}/change");
     let old = customer.go(&path)?;
     customer.submit(&old, REVIEW, &[])?.says(&["You have changed nothing"])?;
+    let review = customer.submit(&old, REVIEW, &[("ground", "§ 108 GWB")])?;
     customer.order(&path, &[("reference", "B-2"), ("leitweg", LEITWEG)])?;
     market.until("order melde-db", "/spec/request/reference", "B-2")?;
 
+    // Both steps lead to the form, so that the colleague's change is not overwritten.
     let merged = customer.submit(&old, REVIEW, &[("ground", "§ 108 GWB")])?;
-    merged.says(&["is now B-2"])?;
-    ensure!(
-        [merged.field(REVIEW, "reference")?, merged.field(REVIEW, "ground")?]
-            == ["B-2", "§ 108 GWB"]
-    );
+    for merged in [merged, customer.submit(&review, "/orders", &[])?] {
+        merged.says(&["is now B-2"])?;
+        ensure!(
+            [merged.field(REVIEW, "reference")?, merged.field(REVIEW, "ground")?]
+                == ["B-2", "§ 108 GWB"]
+        );
+    }
     Ok(())
 }
 

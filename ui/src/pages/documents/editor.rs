@@ -28,6 +28,7 @@ use crate::pages::workloads::new_workload;
 use crate::parts::{failed, section, terms, workloads};
 use crate::server::charts::Charts;
 use crate::server::input::Input;
+use crate::server::refused::with_failure;
 
 /// The number of changed fields shown. Others are only counted.
 const SHOWN: usize = 40;
@@ -265,6 +266,13 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     let requested = read(ui, form.get("document")).await?.requested;
     let accepted = Vec::from_iter(form.has("start-empty").then_some(Loss::EmptyVolumes));
     let preview = apply::preview(&ui.client, requested, How::default(), &accepted).await?;
+
+    // The risk may have arisen since the preview, which then had no box to accept it.
+    if let (Some(risk), true) = (preview.risks.first(), accepted.is_empty()) {
+        let failure = Failure::new(t!("page-not-agreed", workload = risk.workload.as_str()));
+        let page = self::preview(ui, form.get("document")).await?;
+        return Ok(with_failure(page, form, &failure.remedy(t!("page-tick"))));
+    }
 
     let mut notes = Vec::new();
     let submitted = apply::submit(&ui.client, preview, &accepted, &mut collect(&mut notes)).await;

@@ -19,16 +19,16 @@ use verbund_view::numbers;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Head, Page, Tone};
-use crate::pages::gone;
 use crate::pages::services::order_form::{self, PARAMETER, REVIEW, Subject};
+use crate::pages::{Done, gone};
 use crate::parts::shop::Shop;
 use crate::parts::{heading, offers, path, section};
 use crate::server::input::Input;
-use crate::server::refused::Submitted;
+use crate::server::refused::{self, Submitted, with_failure};
 use crate::server::shown::{self, Shown};
 
 /// The fields that the review passes on.
-const FIELDS: [&str; 13] = [
+const FIELDS: [&str; 14] = [
     "entry",
     "offer",
     "digest",
@@ -42,7 +42,10 @@ const FIELDS: [&str; 13] = [
     "ground",
     "consent",
     shown::FIELD,
+    refused::INITIAL,
 ];
+/// The review's field with a hash of what gives the other fields their meaning.
+const BASIS: &str = "basis";
 
 /// A form without mistakes.
 struct Checked {
@@ -57,10 +60,60 @@ struct Checked {
     step: Option<Change>,
     /// The address of the form.
     address: String,
+    basis: String,
 }
 
-/// Fails with all mistakes of a form, or if the offer or the order is no longer as it was shown.
-async fn check(shop: &Shop<'_>, form: &Input) -> Result<Checked, Failure> {
+/// A form whose offer or order is no longer as it was shown.
+struct Stale {
+    /// Names each difference.
+    failure: Failure,
+    /// The same input for the present offer. `None` if the user has to look at its fields again.
+    renewed: Option<Input>,
+    /// The address of the form.
+    address: String,
+}
+
+/// Returns a hash of the plan's parameters, whose fields have only positions, and of what the
+/// customer asked for last, which a colleague may change.
+fn basis(shop: &Shop<'_>, subject: &Subject<'_>, plan: &ServicePlan) -> String {
+    let names: Vec<_> = plan.parameters.properties.keys().collect();
+    let before = subject.before.map(|before| order_form::spec_rows(shop, before));
+    verbund_identity::sha256(json!([names, before]).to_string().as_bytes()).to_string()
+}
+
+impl Stale {
+    fn of(
+        shop: &Shop<'_>,
+        subject: &Subject<'_>,
+        plan: Option<&ServicePlan>,
+        form: &Input,
+    ) -> Option<Self> {
+        let failure = Shown::check(form, || subject.shown(shop, plan)).err()?;
+        let Published { offer, digest, .. } = subject.published;
+
+        let same = plan.filter(|plan| basis(shop, subject, plan) == form.get(BASIS));
+        let renewed = same.map(|_| {
+            (form.with("offer", offer.version.to_string()).with("digest", digest.to_string()))
+                .with(shown::FIELD, subject.shown(shop, plan).text())
+        });
+        // An offer has at least one plan.
+        Some(Self { failure, renewed, address: subject.address(plan.unwrap_or(&offer.plans[0])) })
+    }
+
+    /// Shows the new summary, or else the form, with the differences. Either can be submitted.
+    async fn show(self, ui: &WebUi, form: &Input) -> Done {
+        if let Some(renewed) = &self.renewed
+            && let Ok(page) = review(ui, renewed).await
+        {
+            return with_failure(page, form, &self.failure).into();
+        }
+        let refused = Submitted::refused(REVIEW, form.clone(), &self.failure);
+        Done::Redirect(ui.answers.keep_input(&self.address, refused))
+    }
+}
+
+/// Fails with all mistakes of a form.
+async fn check(shop: &Shop<'_>, form: &Input) -> Result<Result<Checked, Stale>, Failure> {
     if !shop.me.has(UserRole::CloudServiceKunde) {
         return Err(Failure::usage(t!("page-needs-customer-role")));
     }
@@ -79,7 +132,9 @@ async fn check(shop: &Shop<'_>, form: &Input) -> Result<Checked, Failure> {
     let published = shop.published(&entry, is_running.then_some(&version))?;
     let subject = Subject { entry: &entry, published: &published, order, before: before.as_ref() };
     let plan = published.offer.plan(&form.parse("plan")?);
-    Shown::check(form, || subject.shown(shop, plan))?;
+    if let Some(stale) = Stale::of(shop, &subject, plan, form) {
+        return Ok(Err(stale));
+    }
     let plan = plan.ok_or_else(gone)?.clone();
 
     let name = match order {
@@ -97,6 +152,7 @@ async fn check(shop: &Shop<'_>, form: &Input) -> Result<Checked, Failure> {
     };
     let (name, offer) = (name.ok_or_else(gone)?, form.get("digest").parse::<Hash>().ok());
     let (version, address) = (Some(version), subject.address(&plan));
+    let basis = basis(shop, &subject, &plan);
     let spec = OrderSpec {
         customer: None,
         entry: entry.clone(),
@@ -127,7 +183,17 @@ async fn check(shop: &Shop<'_>, form: &Input) -> Result<Checked, Failure> {
         order.is_some_and(|order| is_running && spec.changes_only_consent(order, &keys));
     let present = order.and_then(|order| OrderSpec::present(order, &keys));
     let running = existing.filter(|_| is_running).map(|found| (found, present));
-    Ok(Checked { name, spec, published, plan, running, changes_only_consent, step, address })
+    Ok(Ok(Checked {
+        name,
+        spec,
+        published,
+        plan,
+        running,
+        changes_only_consent,
+        step,
+        address,
+        basis,
+    }))
 }
 
 /// Returns the name of a new order, or blames its field.
@@ -202,7 +268,7 @@ fn value(parameter: &Parameter, text: &str) -> Value {
 /// Returns the page on which the customer confirms an order or a change.
 pub async fn review(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     let shop = Shop::of(ui);
-    let checked = check(&shop, form).await?;
+    let checked = check(&shop, form).await?.map_err(|stale| stale.failure)?;
     let Checked { name, spec, published: Published { provider, offer, .. }, plan, running, .. } =
         &checked;
     if checked.step.is_none() {
@@ -223,7 +289,8 @@ pub async fn review(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
 
     let fields = FIELDS
         .iter()
-        .flat_map(|name| form.all(name).map(|value| Field::Hidden(name, value.to_owned())));
+        .flat_map(|name| form.all(name).map(|value| Field::Hidden(name, value.to_owned())))
+        .chain([Field::Hidden(BASIS, checked.basis.clone())]);
     let confirm =
         Form { action: "/orders".to_owned(), fields: fields.collect(), button, ..Form::default() };
     let input = Submitted { action: REVIEW.to_owned(), input: form.clone(), refusal: None };
@@ -297,9 +364,12 @@ fn consequences(shop: &Shop<'_>, checked: &Checked) -> Vec<String> {
     start.into_iter().chain(others.into_iter().flatten()).collect()
 }
 
-/// Places or changes the order of a submitted form. Returns the path of its page.
-pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
-    let Checked { name, running, step, .. } = check(&Shop::of(ui), form).await?;
+/// Places or changes the order of a submitted form, and leads to its page.
+pub async fn submit(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
+    let Checked { name, running, step, .. } = match check(&Shop::of(ui), form).await? {
+        Ok(checked) => checked,
+        Err(stale) => return Ok(stale.show(ui, form).await),
+    };
 
     match step {
         Some(step) => {
@@ -312,5 +382,5 @@ pub async fn submit(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         }
         None => ui.results.tell(Tone::Info, t!("page-order-unchanged")),
     }
-    Ok(path("/orders", name.as_str()))
+    Ok(Done::Redirect(path("/orders", name.as_str())))
 }
