@@ -281,6 +281,32 @@ impl Client {
         all.into_values().collect()
     }
 
+    /// Returns the status of one site. `None` if the context has no address of it, or if it does
+    /// not answer within a second.
+    pub async fn status_of(&self, site: &SiteName) -> Option<Status> {
+        let identity = self.cached_identity().ok()??;
+        let mut asked = futures::stream::FuturesUnordered::new();
+        for (name, routes) in self.routes.each() {
+            if name.is_none_or(|name| name == *site) {
+                let http = Http::new(Arc::new(routes), Some(identity.clone()));
+                asked.push(
+                    async move { http.json::<Status>(Method::GET, "/v1/status", None).await },
+                );
+            }
+        }
+
+        let first = async {
+            while let Some(answer) = asked.next().await {
+                match answer {
+                    Ok((_, status)) if status.site == *site => return Some(status),
+                    _ => {}
+                }
+            }
+            None
+        };
+        tokio::time::timeout(OTHER_SITES_TIMEOUT, first).await.ok()?
+    }
+
     /// Returns the genesis document, byte for byte. Fails if it belongs to another federation.
     pub async fn genesis(&self) -> Result<Vec<u8>, Failure> {
         let read = self.read::<Box<serde_json::value::RawValue>>("/v1/genesis").await?;

@@ -1,6 +1,7 @@
 //! The federation's rules: reads and orders reports, and checks rule sets and manifests before they
 //! are applied.
 
+mod breaches;
 mod manifests;
 mod policy;
 
@@ -18,6 +19,8 @@ use verbund_model::{Document, EvidenceName};
 use verbund_rules::{Report, Rule, Rules};
 use verbund_texts::t;
 
+pub(crate) use self::breaches::reports_any;
+pub use self::breaches::{Breach, RULES_BROKEN};
 pub use self::manifests::check_manifests;
 pub use self::policy::{check_form, in_file, mistake, notes};
 use crate::cache::lists::Lists;
@@ -54,6 +57,13 @@ pub struct Attested {
     pub name: EvidenceName,
     pub valid_until: Millis,
     pub is_rejected: bool,
+}
+
+impl Attested {
+    #[must_use]
+    pub fn is_valid(&self) -> bool {
+        !self.is_rejected && self.valid_until > verbund_client::now()
+    }
 }
 
 pub async fn in_force(lists: &impl Lists) -> Result<Rules, Failure> {

@@ -6,11 +6,13 @@ mod hooks;
 mod outages;
 mod placings;
 mod pod_security;
+mod rules;
 mod sites;
 mod standbys;
 mod waiting;
 
 pub use placings::issues as issues_of_placings;
+pub use rules::issues as issues_of_rules;
 use serde::Serialize;
 pub use standbys::gaps as standby_gaps;
 pub use verbund_api::silence::{HEARD_MS, SILENT_MS};
@@ -175,7 +177,9 @@ impl StatusIssue {
 /// Returns everything that needs attention, the worst first. It comes from the status of the site
 /// that answers, from those of other sites, and from placements.
 pub async fn assess(lists: &impl Lists, status: &Status, others: &[Status]) -> Vec<StatusIssue> {
-    judge(status, &elsewhere(status, others), placings::issues(lists, status).await)
+    let mut found = placings::issues(lists, status).await;
+    found.extend(rules::issues(lists, status, others).await);
+    judge(status, &elsewhere(status, others), found)
 }
 
 /// Returns true if the site that answers was excluded. What was waiting there then no longer waits

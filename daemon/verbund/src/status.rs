@@ -69,13 +69,14 @@ async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failu
     let stored =
         async { if is_excluded(status) { Stored::default() } else { Stored::read(client).await } };
 
-    let (others, placings, waiting, stored) = tokio::join!(
+    let (others, mut placings, waiting, stored) = tokio::join!(
         client.other_statuses(&status.site),
         issues_of_placings(client, status),
         waiting,
         stored
     );
 
+    placings.extend(verbund_operations::status::issues_of_rules(client, status, &others).await);
     let elsewhere = elsewhere(status, &others);
     let mut issues = judge(status, &elsewhere, placings);
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));

@@ -1,6 +1,7 @@
 //! The issues in the status, and exclusions that wait for signatures.
 
 use verbund_model::view::Kind;
+use verbund_operations::rules::RULES_BROKEN;
 use verbund_operations::status::{StatusIssue, Waiting, Waits};
 use verbund_texts::t;
 
@@ -15,6 +16,7 @@ pub fn line(issue: &StatusIssue) -> Cell {
         Some((Kind::Site, name)) => cell.to(path("/sites", name)),
         Some((Kind::Change, _)) => cell.to("/todo#reviews"),
         Some((Kind::Cluster, name)) => cell.to(path("/clusters", name)),
+        _ if issue.name.as_deref() == Some(RULES_BROKEN) => cell.to("/rules"),
         _ if issue.is_about_workloads => cell.to("/workloads"),
         _ if issue.name.as_deref().is_some_and(|name| name.starts_with("coordinator")) => {
             cell.to("/coordinators")

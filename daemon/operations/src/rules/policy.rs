@@ -96,7 +96,7 @@ pub async fn notes(
     let mut closed = Vec::new();
     let attested = attested(lists).await?;
     let lacks = |subject: &EvidenceSubject| {
-        let is_valid = |one: &Attested| !one.is_rejected && one.valid_until > now();
+        let is_valid = Attested::is_valid;
         demanded.contains(&subject.measured_kind()) && !attested.get(subject).is_some_and(is_valid)
     };
     for cluster in lists.all_typed::<Cluster>(Kind::Cluster).await? {

@@ -23,6 +23,7 @@ pub use self::facts::targets;
 pub use self::files::Returning;
 use crate::action::{self, Loss, SubmitError};
 use crate::changes::change;
+use crate::rules::Breach;
 use crate::workloads::classes::{self, MissingClass};
 use crate::workloads::database::Successor;
 use crate::workloads::files::FileLoss;
@@ -110,6 +111,8 @@ pub enum Risk {
     DrillHidesDamage(String),
     /// The target lacks a class that the manifests need.
     MissingClass(ClusterName, MissingClass),
+    /// The target, or its site, does not keep the binding rules.
+    BrokenRules(Breach),
     /// The last version is not ready, for this reason. An earlier one may still serve.
     VersionNotReady(String),
     /// The workload demands a standby, and has none afterwards.
@@ -128,6 +131,7 @@ impl action::Risk for Risk {
             Self::SealedManifests(_)
             | Self::UncheckedVolumes(_)
             | Self::MissingClass(..)
+            | Self::BrokenRules(_)
             | Self::VersionNotReady(_)
             | Self::DamagedDatabase(_)
             | Self::DrillHidesDamage(_)
@@ -156,6 +160,7 @@ impl action::Risk for Risk {
                 t!("volumes-database-drill", claims = claims.as_str())
             }
             Self::MissingClass(cluster, class) => class.text(cluster.as_str()),
+            Self::BrokenRules(breach) => breach.text(),
             Self::VersionNotReady(reason) => t!("move-not-ready", reason = reason.as_str()),
             Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
         }
@@ -283,6 +288,7 @@ impl Preview {
         }
 
         risks.extend(facts.not_ready.map(Risk::VersionNotReady));
+        risks.extend(facts.breaches.into_iter().map(Risk::BrokenRules));
         risks.extend(facts.volumes.missing.map(Risk::MissingVolumes));
         risks.extend(facts.volumes.unchecked.into_iter().map(Risk::UncheckedVolumes));
         risks.extend(volumes::unseen(workload).map(Risk::SealedManifests));

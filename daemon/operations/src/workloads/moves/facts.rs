@@ -15,6 +15,7 @@ use verbund_model::{ClusterName, WorkloadName};
 
 use super::{Impossible, Request};
 use crate::cache::lists::Lists as _;
+use crate::rules::Breach;
 use crate::workloads::database::{self, Successor};
 use crate::workloads::files::{self, Arrived, overview};
 use crate::workloads::placing::PlacedWorkload;
@@ -33,6 +34,8 @@ pub(super) struct Facts {
     pub after: Option<Placement>,
     /// The cluster on which the plan starts the workload.
     pub destination: Option<Arc<Cluster>>,
+    /// The binding rules that are not kept there.
+    pub breaches: Vec<Breach>,
     pub volumes: Moving,
     /// The kept files at the target, if the user wants them back.
     pub kept: Vec<KeptFiles>,
@@ -66,6 +69,7 @@ impl Facts {
             plan,
             after,
             destination,
+            breaches: Vec::new(),
             volumes,
             kept,
             not_ready: None,
@@ -104,6 +108,9 @@ impl Facts {
         if let Some(target) = self.target() {
             // Only a warning depends on it, so it must not stop a failover.
             self.destination = client.named(Kind::Cluster, target.as_str()).await.ok().flatten();
+        }
+        if let Some(cluster) = &self.destination {
+            self.breaches = Breach::of_cluster(client, cluster).await;
         }
 
         // A failover must not wait for an agent. Of several copies, the others keep running.

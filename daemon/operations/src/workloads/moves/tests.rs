@@ -38,6 +38,7 @@ fn facts() -> Facts {
         plan: Some(from_value(plan).unwrap()),
         after: Some(after),
         destination: None,
+        breaches: Vec::new(),
         volumes: Moving::default(),
         copy: None,
         arrived: Default::default(),
