@@ -186,6 +186,12 @@ pub trait Driver: Send + Sync + 'static {
         workload: &WorkloadName,
     ) -> impl Future<Output = Result<Vec<Value>, Self::Error>> + Send;
 
+    /// Returns the whole bodies of all pods in the namespace that has a workload's name.
+    fn pod_bodies(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Future<Output = Result<Vec<Value>, Self::Error>> + Send;
+
     /// Deletes these pods, in the same way as [`Driver::delete_pods`].
     fn restart_pods(
         &self,

@@ -81,6 +81,7 @@ pub mod render;
 pub mod reconcile;
 
 pub mod dry_run;
+pub mod inventory;
 
 pub mod driver;
 
@@ -102,6 +103,7 @@ pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured, ObjectPage};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
 pub use facts::{Facts, Membership, Owner};
 pub use images::{ImageAnswers, ImageConfig, ImageNeeds, Images};
+pub use inventory::Inventory;
 pub use manifest::Cluster;
 pub use mirror::{Mirror, MirrorAnswers, MirrorNeeds};
 pub use object::{Object, ObjectKey, Origin, Scope, Scopes};

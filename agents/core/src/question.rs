@@ -11,6 +11,7 @@ use crate::data::WorkloadData;
 use crate::deletion::Clearing;
 use crate::driver::{ClusterEvent, LogLine, LogQuery};
 use crate::dry_run::{ServerDryRun, TriedObject};
+use crate::inventory::Inventory;
 use crate::rollout::Rollout;
 
 /// A question to a cluster's agent about a workload.
@@ -32,6 +33,8 @@ pub enum Question {
     DryRun(Box<ServerDryRun>),
     /// Asks which version the active copy runs, and whether that is ready.
     Rollout(WorkloadName),
+    /// Asks for a workload's objects and pods, with their states.
+    Pods(WorkloadName),
 }
 
 /// An agent's answer to a [`Question`].
@@ -50,6 +53,8 @@ pub enum AgentAnswer {
     DryRun(Vec<TriedObject>),
     /// The progress of the active copy. Empty until the agent has checked it, otherwise one item.
     Rollout(Vec<Rollout>),
+    /// The workload's objects and pods, as one item.
+    Pods(Vec<Inventory>),
 }
 
 impl Question {
@@ -61,7 +66,8 @@ impl Question {
             Self::Events(workload)
             | Self::Data(workload)
             | Self::Stored(workload)
-            | Self::Rollout(workload) => workload,
+            | Self::Rollout(workload)
+            | Self::Pods(workload) => workload,
             Self::Clear(clearing) => &clearing.workload,
             Self::DryRun(dry_run) => &dry_run.workload.name,
         }
@@ -79,6 +85,7 @@ impl Question {
             Self::Clear(_) => "clearObjects",
             Self::DryRun(_) => "dryRun",
             Self::Rollout(_) => "rollout",
+            Self::Pods(_) => "pods",
         }
     }
 
@@ -107,6 +114,8 @@ impl AgentAnswer {
                 Self::Events(events) => halve(events),
                 Self::DryRun(objects) => halve(objects),
                 Self::Rollout(rollout) => rollout.clear(),
+                Self::Pods(all) if all.iter().all(|one| one.objects.is_empty()) => all.clear(),
+                Self::Pods(all) => all.iter_mut().for_each(Inventory::halve),
                 Self::Data(data) if data.iter().all(|data| data.objects.is_empty()) => data.clear(),
                 Self::Data(data) => data.iter_mut().for_each(|data| halve(&mut data.objects)),
             }

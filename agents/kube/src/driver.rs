@@ -155,8 +155,7 @@ impl KubeDriver {
     /// Returns the pods of a namespace from the store, and those that have vanished.
     /// Removes the finalizer once a pod's final status is recorded.
     async fn pods(&self, workload: &WorkloadName) -> Result<Vec<ObservedPod>, KubeError> {
-        let path = format!("/api/v1/namespaces/{workload}/pods");
-        let listed = self.objects.server.list(As::Agent, &path, None).await?;
+        let listed = self.pod_bodies(workload).await?;
         self.watched.read(&listed);
         for pod in listed.iter().filter(|pod| stop::is_held(pod)) {
             stop::release(&self.objects.server, workload, pod).await?;
@@ -179,8 +178,7 @@ impl KubeDriver {
 
         // Parallel workloads need no receipts, so their pods need no finalizer.
         let confirm = namespace.live["metadata"]["labels"][names::FENCE] != "parallel";
-        let path = format!("/api/v1/namespaces/{workload}/pods");
-        let listed = self.objects.server.list(As::Agent, &path, None).await?;
+        let listed = self.pod_bodies(workload).await?;
 
         let seconds = (grace / 1_000).max(1);
         let mut each = Vec::new();
@@ -306,6 +304,11 @@ impl Driver for KubeDriver {
             Err(error) if error.lacks_right() => Ok(Vec::new()),
             listed => listed,
         }
+    }
+
+    async fn pod_bodies(&self, workload: &WorkloadName) -> Result<Vec<Value>, KubeError> {
+        let path = format!("/api/v1/namespaces/{workload}/pods");
+        self.objects.server.list(As::Agent, &path, None).await
     }
 
     async fn database(

@@ -1,11 +1,11 @@
-//! Answers questions of the site's daemons: logs, events and data of a workload, dry runs,
+//! Answers questions of the site's daemons: logs, events, pods and data of a workload, dry runs,
 //! roll-outs, and measurements against rules.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
-use verbund_agent_core::Driver;
+use verbund_agent_core::{Driver, Inventory, NamespaceState};
 use verbund_agent_link::{AgentAnswer, AgentTask, Link, LinkError, Question};
 
 use crate::answering::Answering;
@@ -79,6 +79,17 @@ async fn find<D: Driver>(
         ))),
         Question::Rollout(workload) => {
             Ok(AgentAnswer::Rollout(Vec::from_iter(answering.0.rollout(&workload))))
+        }
+        Question::Pods(workload) => {
+            // The owner of a namespace is only known while it is not being deleted.
+            let inventory = match stored::observe(&**driver, &answering.0, &workload).await? {
+                Some(observed) if matches!(observed.namespace, NamespaceState::Ours(_)) => {
+                    let pods = driver.pod_bodies(&workload).await.map_err(failed)?;
+                    Inventory::of(workload.as_str(), &observed, &pods)
+                }
+                _ => Inventory::default(),
+            };
+            Ok(AgentAnswer::Pods(vec![inventory]))
         }
         Question::DryRun(asked) => answering.dry_run(driver, *asked).await.map(AgentAnswer::DryRun),
     }

@@ -20,31 +20,21 @@ pub(crate) struct Found {
 }
 
 impl Found {
-    /// Returns `None` if the workload is not here. A namespace of another organisation or federation
-    /// is not the workload's, although it has its name.
+    /// Returns `None` if the workload is not here.
     pub(crate) async fn read<D: Driver>(
         driver: &D,
         shared: &Shared,
         workload: &WorkloadName,
     ) -> Result<Option<Self>, String> {
-        let failed = |error: D::Error| error.to_string();
-        let observed = driver.observe(&[(workload.clone(), BTreeSet::new())].into()).await;
-        let observed: Arc<ObservedCopy> =
-            observed.map_err(failed)?.remove(workload).unwrap_or_default();
+        let Some(observed) = observe(driver, shared, workload).await? else { return Ok(None) };
         let target = shared.target(workload);
 
         let claims = match (&observed.namespace, &observed.claims) {
-            (NamespaceState::Foreign, _) => return Ok(None),
             (NamespaceState::Absent | NamespaceState::Ours(_), Some(claims)) => {
                 claims.iter().map(|claim| serde_json::Value::clone(claim)).collect()
             }
-            _ => driver.volume_claims(workload).await.map_err(failed)?,
+            _ => driver.volume_claims(workload).await.map_err(|error| error.to_string())?,
         };
-        if let (NamespaceState::Ours(namespace), Some(copy)) = (&observed.namespace, &target.copy)
-            && Facts::read(&namespace.live).owner(copy, target.federation) != Owner::Copy
-        {
-            return Ok(None);
-        }
 
         let copy = target
             .copy
@@ -61,6 +51,28 @@ impl Found {
             None => self.data,
         }
     }
+}
+
+/// Reads what the cluster has of a workload. Returns `None` for a namespace of another organisation
+/// or federation: it is not the workload's, although it has its name.
+pub(crate) async fn observe<D: Driver>(
+    driver: &D,
+    shared: &Shared,
+    workload: &WorkloadName,
+) -> Result<Option<Arc<ObservedCopy>>, String> {
+    let observed = driver.observe(&[(workload.clone(), BTreeSet::new())].into()).await;
+    let observed =
+        observed.map_err(|error| error.to_string())?.remove(workload).unwrap_or_default();
+    let target = shared.target(workload);
+
+    let is_foreign = match (&observed.namespace, &target.copy) {
+        (NamespaceState::Foreign, _) => true,
+        (NamespaceState::Ours(namespace), Some(copy)) => {
+            Facts::read(&namespace.live).owner(copy, target.federation) != Owner::Copy
+        }
+        _ => false,
+    };
+    Ok((!is_foreign).then_some(observed))
 }
 
 /// Begins to delete what the order names, and returns the data that was there.

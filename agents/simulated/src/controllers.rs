@@ -150,6 +150,7 @@ impl World {
             name: name.clone(),
             maker: maker.clone(),
             revision: revision.to_owned(),
+            containers: containers(&template),
             epoch: annotations[names::EPOCH]
                 .as_str()
                 .and_then(|epoch| epoch.parse().ok())
@@ -329,6 +330,12 @@ fn revision(maker: &ObjectKey, live: &Value) -> String {
             .to_owned();
     }
     pods::template(&maker.kind, live).map(Value::to_string).unwrap_or_default()
+}
+
+fn containers(template: &Value) -> Vec<(String, String)> {
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let all = template["spec"]["containers"].as_array().into_iter().flatten();
+    all.map(|one| (text(&one["name"]), text(&one["image"]))).collect()
 }
 
 /// Returns the CPU (thousandths) and memory (bytes) that the containers of a pod request.

@@ -343,6 +343,12 @@ impl Driver for Simulated {
         Ok(claims.map(|(_, live)| Value::clone(live)).collect())
     }
 
+    async fn pod_bodies(&self, workload: &WorkloadName) -> Result<Vec<Value>, ApiError> {
+        let world = self.reached()?;
+        let pods = world.spaces.get(workload).into_iter().flat_map(|space| space.pods.values());
+        Ok(pods.map(|pod| pod.body(world.now)).collect())
+    }
+
     async fn restart_pods(
         &self,
         workload: &WorkloadName,

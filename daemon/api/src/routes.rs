@@ -66,6 +66,7 @@ pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
         .route("/v1/workloads/{name}/logs", get(asked::logs::<F>))
         .route("/v1/workloads/{name}/events", get(asked::events::<F>))
         .route("/v1/workloads/{name}/rollout", get(asked::rollout::<F>))
+        .route("/v1/workloads/{name}/pods", get(asked::pods::<F>))
         .route("/v1/workloads/{name}/data", get(asked::data::<F>).delete(asked::clear::<F>))
         .route("/v1/workloads/{name}/dry-run", post(asked::dry_run::<F>))
         .route("/v1/reports", post(asked::report::<F>))
@@ -110,6 +111,7 @@ pub fn describe(to: &mut Description) {
     asked::describe_logs(to);
     asked::describe_events(to);
     asked::describe_rollout(to);
+    asked::describe_pods(to);
     asked::describe_data(to);
     asked::describe_clear(to);
     asked::describe_dry_run(to);

@@ -50,7 +50,8 @@ impl Client {
             | Question::Events(_)
             | Question::Data(_)
             | Question::Stored(_)
-            | Question::Rollout(_) => (Method::GET, Vec::new()),
+            | Question::Rollout(_)
+            | Question::Pods(_) => (Method::GET, Vec::new()),
         };
         let (path, signed) = (path(question, cluster), question_bytes(question));
         self.ask_signed(&SignedRequest { method, path, body: body.into(), signed }).await
@@ -136,6 +137,7 @@ fn path(question: &Question, cluster: Option<&ClusterName>) -> String {
     let noun = match question {
         Question::Events(_) => "events",
         Question::Rollout(_) => "rollout",
+        Question::Pods(_) => "pods",
         Question::Data(_) => "data",
         Question::Stored(_) => {
             query.push(("usage", "true".to_owned()));

@@ -20,6 +20,7 @@ pub mod moves;
 pub mod outage;
 pub mod placing;
 pub mod plan;
+pub mod pods;
 pub mod prepare;
 pub mod progress;
 pub mod prune;

@@ -75,6 +75,7 @@ files!(
     "people.ftl",
     "pki.ftl",
     "pod-security.ftl",
+    "pods.ftl",
     "portal.ftl",
     "problem.ftl",
     "reading.ftl",

@@ -23,8 +23,8 @@ use crate::services::{order, portal};
 use crate::site::{alarm, backup, check, config, context, found, join, keys, network};
 use crate::status::{self, capacity, ui};
 use crate::workloads::{
-    agent, apply, cluster, consent, drill, events, fence, files, guard, logs, moves, plan, secret,
-    ticket, why, workload,
+    agent, apply, cluster, consent, drill, events, fence, files, guard, logs, moves, plan, pods,
+    secret, ticket, why, workload,
 };
 
 /// The commands, in the order of the main help.
@@ -115,6 +115,7 @@ pub enum Get {
     Capacity,
     Coordinators,
     Events(events::GetEvents),
+    Pods(pods::GetPods),
 }
 
 #[derive(Subcommand)]
@@ -250,6 +251,7 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
             OwnOr::Subcommand(Get::Capacity) => capacity::run(app).await,
             OwnOr::Subcommand(Get::Coordinators) => coordinator::get_coordinators(app).await,
             OwnOr::Subcommand(Get::Events(args)) => events::run(app, args).await,
+            OwnOr::Subcommand(Get::Pods(args)) => pods::run(app, args).await,
         },
         Command::Describe(command) => match command {
             OwnOr::Own(args) => describe::run(app, args).await,

@@ -16,6 +16,7 @@ pub mod guard;
 pub mod logs;
 pub mod moves;
 pub mod plan;
+pub mod pods;
 pub mod progress;
 pub mod secret;
 pub mod standby;

@@ -17,6 +17,7 @@ pub mod orders;
 pub mod outages;
 mod paint;
 pub mod placements;
+pub mod pods;
 pub mod proposals;
 pub mod report;
 pub mod rules;

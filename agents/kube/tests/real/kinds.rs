@@ -15,6 +15,7 @@ pub async fn are_applied_repaired_and_deleted(site: &Site, agent: &Agent) -> Res
     let wanted = copy(NAME, PARALLEL, &samples::all_kinds())?;
     agent.ready(&wanted).await?;
     run(agent, &wanted).await?;
+    crate::pods::are_listed_under_their_owners(site, agent, &wanted).await?;
     is_measured(site, agent).await?;
     drift_is_repaired(site, agent, &wanted).await?;
     let updated = update_prunes_removed_objects(site, agent).await?;

@@ -11,6 +11,7 @@ mod hooks;
 mod kinds;
 mod mirror;
 mod pod_security;
+mod pods;
 #[path = "../faults/registry.rs"]
 #[allow(
     dead_code,
@@ -60,6 +61,8 @@ async fn agent_applies_fences_and_guards_on_real_clusters() -> Result<()> {
             .await
             .with_context(|| format!("all kinds at {}", site.name()))?;
     }
+    println!("failed pods");
+    pods::name_the_cause_of_a_failure(mitte, &on_mitte).await.context("failed pods")?;
     println!("features of charts");
     data::survives_a_move(nord, &on_nord).await.context("features of charts")?;
     println!("creating");

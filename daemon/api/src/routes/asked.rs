@@ -1,5 +1,5 @@
-//! `/v1/workloads/{name}/logs`, `/events`, `/rollout`, `/data` and `/dry-run`: questions about a
-//! workload that are answered where it runs.
+//! `/v1/workloads/{name}/logs`, `/events`, `/pods`, `/rollout`, `/data` and `/dry-run`: questions
+//! about a workload that are answered where it runs.
 //!
 //! The agents of the clusters where the workload has a copy answer, for `/data` also those where it
 //! had one. For `/dry-run`, a cluster's API server tries the workload before it is applied. The
@@ -18,8 +18,8 @@ use http::HeaderMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_agent_core::{
-    AgentAnswer, Clearing, ClusterEvent, LogLine, LogQuery, Question, Rollout, ServerDryRun,
-    TriedObject, WorkloadData,
+    AgentAnswer, Clearing, ClusterEvent, Inventory, LogLine, LogQuery, Question, Rollout,
+    ServerDryRun, TriedObject, WorkloadData,
 };
 use verbund_identity::AskedBy;
 use verbund_identity::envelope::MAX_PAYLOAD;
@@ -68,7 +68,7 @@ pub struct LogsQuery {
     previous: bool,
 }
 
-/// The query for events, the roll-out and data of a workload.
+/// The query for events, pods, the roll-out and data of a workload.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EventsQuery {
@@ -185,6 +185,37 @@ pub async fn rollout<F: Federation>(
         _ => None,
     };
     answer(&service, &caller, &headers, (Question::Rollout(workload), cluster), found).await
+}
+
+pub fn describe_pods(to: &mut Description) {
+    of_workload(to.get(
+        "/v1/workloads/{name}/pods",
+        "getPods",
+        "placement",
+        "Returns for each copy the workload's objects and their pods, with images, readiness and restarts.",
+    ))
+    .more("Allowed for the same roles as the events. Each copy has one item. The answer is not stored.")
+    .query::<EventsQuery>()
+    .problems(&[ProblemKind::Malformed])
+    .answers::<Answers<Inventory>>(200, "The result for each copy, or the reason why there is none.", &MARKS)
+    .end();
+}
+
+/// Returns the objects and pods of a workload's copies.
+pub async fn pods<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+    headers: HeaderMap,
+    path: Result<Path<String>, PathRejection>,
+    parsed: Result<Query<EventsQuery>, QueryRejection>,
+) -> Result<Response, Problem> {
+    reader_name(&caller)?;
+    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
+    let found = |found| match found {
+        AgentAnswer::Pods(inventory) => Some(inventory),
+        _ => None,
+    };
+    answer(&service, &caller, &headers, (Question::Pods(workload), cluster), found).await
 }
 
 /// The query for a workload's data.

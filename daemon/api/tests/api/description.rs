@@ -206,6 +206,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("getLogs", asked("/v1/workloads/kfz/logs?tail=5")),
         ("getEvents", asked("/v1/workloads/kfz/events")),
         ("getRollout", asked("/v1/workloads/kfz/rollout")),
+        ("getPods", asked("/v1/workloads/kfz/pods")),
         ("getData", asked("/v1/workloads/kfz/data")),
         ("clearData", clear),
         ("dryRunWorkload", dry_run),

@@ -1,6 +1,6 @@
 //! Decides who may ask about a workload on a cluster of this site:
 //!
-//! | user | logs | events, roll-outs, which objects may hold data |
+//! | user | logs | events, pods, roll-outs, which objects may hold data |
 //! |---|---|---|
 //! | Softwarebetreiber of the workload's organisation | yes | yes |
 //! | Plattformbetreiber of the cluster's site | yes | yes |
@@ -76,7 +76,11 @@ pub fn authorise(
 
     let events = matches!(
         question,
-        Question::Events(_) | Question::Data(_) | Question::Stored(_) | Question::Rollout(_)
+        Question::Events(_)
+            | Question::Data(_)
+            | Question::Stored(_)
+            | Question::Rollout(_)
+            | Question::Pods(_)
     );
     if may(&asker, sites_of, organisation, (&site.organisation, own), events) {
         return state.check_lent_workload(key, workload);

@@ -407,7 +407,7 @@ mod tests {
             (&["verbund", "get", "kfz", "elster"], "known kinds"),
             (&["verbund", "get", "event"], "\"verbund get events\""),
             (&["verbund", "get", "backups"], "\"verbund backup\""),
-            (&["verbund", "get", "pods"], "verbund describe workload"),
+            (&["verbund", "get", "deployments"], "verbund get pods"),
             (&["verbund", "get", "workloeds"], "workloads"),
         ] {
             let text = explained(typed);

@@ -233,6 +233,10 @@ impl Driver for TestCluster {
         self.simulated.volume_claims(workload).await
     }
 
+    async fn pod_bodies(&self, workload: &WorkloadName) -> Result<Vec<Value>, ApiError> {
+        self.simulated.pod_bodies(workload).await
+    }
+
     async fn restart_pods(
         &self,
         workload: &WorkloadName,

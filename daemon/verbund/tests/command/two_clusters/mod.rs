@@ -16,7 +16,7 @@ use verbund_agent::{
     SystemClock, answer_questions,
 };
 use verbund_keys::{Asking, PassphraseSource};
-use verbund_kit::{Process, Said, UserCli};
+use verbund_kit::{Process, Said, Site, UserCli};
 use verbund_tls::Dialer;
 
 pub use self::driver::TestCluster;
@@ -25,6 +25,7 @@ use crate::sites::{admit, new_site, two_sites};
 
 pub struct Scene {
     _daemons: [Process; 2],
+    pub sites: [Site; 2],
     pub cli: UserCli,
 }
 
@@ -46,11 +47,11 @@ impl Scene {
     pub fn new() -> Self {
         let cli = UserCli::temporary().unwrap();
         let (sites, daemons) = two_sites(&cli);
-        let scene = Self { _daemons: daemons, cli };
+        let scene = Self { _daemons: daemons, sites, cli };
 
         scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
         for (site, (user, organisation, latitude)) in
-            sites.iter().zip([("anna", "dataport", 54.3), ("bert", "akdb", 48.1)])
+            scene.sites.iter().zip([("anna", "dataport", 54.3), ("bert", "akdb", 48.1)])
         {
             scene
                 .run(user, &format!("create role {user} plattformbetreiber --org {organisation}"))

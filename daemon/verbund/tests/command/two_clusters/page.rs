@@ -20,7 +20,7 @@ impl Page {
     }
 
     pub fn of(cli: &UserCli, context: &str) -> Self {
-        let (port, log) = (port(), cli.path("ui.log"));
+        let (port, log) = (port(), cli.path(&format!("ui-{context}.log")));
         let arguments = [
             "--lang",
             "en",
