@@ -251,8 +251,8 @@ spec:
         de: Der Pod läuft seit mehr als 24 Stunden, obwohl der Schutzbedarf sehr hoch ist.
         en: The pod has run for more than 24 hours although the protection need is sehr hoch.
       remedy:
-        de: Starten Sie die Pods täglich neu, zum Beispiel mit kubectl rollout restart.
-        en: Restart the pods every day, for example with kubectl rollout restart.
+        de: Starten Sie die Pods täglich neu, zum Beispiel mit „kubectl rollout restart“.
+        en: Restart the pods every day, for example with "kubectl rollout restart".
 
     # Namespaces, network, rights, applications
     - id: namespace-default-deny
@@ -694,8 +694,8 @@ spec:
         de: Keiner der Schlüssel, denen der Standort vertraut, hat das Image signiert.
         en: None of the keys that the site trusts has signed the image.
       remedy:
-        de: Signieren Sie das Image mit cosign sign --key, und nennen Sie dem Standort den öffentlichen Schlüssel.
-        en: Sign the image with cosign sign --key, and give the public key to the site.
+        de: Signieren Sie das Image mit „cosign sign --key“, und nennen Sie dem Standort den öffentlichen Schlüssel.
+        en: Sign the image with "cosign sign --key", and give the public key to the site.
 
     # Sites
     - id: site-country
@@ -720,8 +720,8 @@ spec:
         de: Der Standort bietet keinen Cluster an, der Fachverfahren aufnimmt.
         en: The site offers no cluster that takes workloads.
       remedy:
-        de: Fügen Sie einen Cluster hinzu (verbund cluster add), oder beheben Sie, was verbund status meldet.
-        en: Add a cluster (verbund cluster add), or repair what verbund status reports.
+        de: Fügen Sie einen Cluster hinzu (verbund cluster add), oder beheben Sie, was „verbund status“ meldet.
+        en: Add a cluster (verbund cluster add), or repair what "verbund status" reports.
     - id: site-iso-27001
       level: MUSS
       source: DVS-005-R01

@@ -28,7 +28,7 @@ use crate::{WebUi, html, pages, routes};
 
 /// The pages that a portal serves, and its forms. Nothing else is served, so a new page is closed by
 /// default.
-const PAGES: [&str; 16] = [
+const PAGES: [&str; 17] = [
     "/",
     "/accessibility",
     "/messages",
@@ -45,6 +45,7 @@ const PAGES: [&str; 16] = [
     "/workloads/*",
     "/workloads/*/outages",
     "/workloads/*/outages/*",
+    "/workloads/*/pods",
 ];
 const FORMS: [&str; 6] = [
     "/language",

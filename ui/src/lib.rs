@@ -38,6 +38,7 @@ use crate::hosted::Visitor;
 use crate::server::charts::Charts;
 use crate::server::drains::Drains;
 use crate::server::gate::Gate;
+use crate::server::inventories::Inventories;
 use crate::server::kept::KeptAnswers;
 use crate::server::live::{Known, Live};
 use crate::server::record::Record;
@@ -65,6 +66,7 @@ struct WebUi {
     drains: Drains,
     rejections: Rejections,
     charts: Charts,
+    inventories: Inventories,
     /// This value, for work in the background.
     itself: Weak<Self>,
     answers: KeptAnswers,
@@ -163,6 +165,7 @@ impl WebUi {
             drains: Drains::default(),
             rejections: Rejections::default(),
             charts: Charts::default(),
+            inventories: Inventories::default(),
             itself: itself.clone(),
             answers,
         })

@@ -12,7 +12,8 @@ use crate::pages::services::{
 use crate::pages::sites::{clusters, rules, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
-    changes, drain, drills, files, list, logs, moves, new_workload, outages, secrets, workload,
+    changes, drain, drills, files, list, logs, moves, new_workload, outages, pods, secrets,
+    workload,
 };
 use crate::pages::{self, administration, audit};
 use crate::parts::me::Me;
@@ -43,6 +44,7 @@ pub fn pages() -> Pages {
         .at("/workloads/{name}/outages/{number}", async |ui, [name, number], _| outages::page(&ui, &name, Some(&number)).await)
         .at("/workloads/{name}/files", async |ui, [name], _| files::page(&ui, &name).await)
         .at("/workloads/{name}/output", async |ui, [name], query| logs::page(&ui, &name, &query).await)
+        .at("/workloads/{name}/pods", async |ui, [name], _| pods::page(&ui, &name).await)
         .at("/workloads/{name}/secrets", async |ui, [name], _| secrets::page(&ui, &name).await)
         .at("/changes/{name}", async |ui, [name], _| changes::page(&ui, &name).await)
 

@@ -90,6 +90,12 @@ fn problem(problem: &Problem) -> String {
 /// Returns the sentences that say what is wrong, and how to repair it.
 #[must_use]
 pub fn advice(result: &RuleResult, subject: &EvidenceSubject) -> Vec<String> {
+    advice_for(result, subject.name())
+}
+
+/// Like [`advice`], for the cluster or site with this name.
+#[must_use]
+pub fn advice_for(result: &RuleResult, name: &str) -> Vec<String> {
     let RuleResult { rule, outcome, tally, .. } = result;
     let mut all = match (outcome, &tally.problem) {
         (RuleOutcome::Broken, _) => {
@@ -104,7 +110,7 @@ pub fn advice(result: &RuleResult, subject: &EvidenceSubject) -> Vec<String> {
         _ => Vec::new(),
     };
     if rule.document && result.is_open() {
-        all.push(t!("rules-document-name", name = format!("{}-{}", rule.id, subject.name())));
+        all.push(t!("rules-document-name", name = format!("{}-{name}", rule.id)));
     }
     all
 }

@@ -6,9 +6,11 @@
 //! **Never in this module**: an async runtime, a clock, files, the network, or knowledge of where a
 //! value comes from.
 
+mod commands;
 mod drawing;
 mod form;
 mod frame;
+mod grids;
 mod icon;
 mod map;
 mod page;
@@ -16,6 +18,7 @@ mod render;
 mod times;
 
 pub use frame::{Frame, Place, Tab, render};
+pub use grids::{Matrix, MatrixRow, Tree, TreeRow};
 pub use icon::Icon;
 pub use map::{SiteOnMap, SitesOnMap};
 pub use page::{

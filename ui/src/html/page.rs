@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::html::{Icon, SitesOnMap};
+use crate::html::{Icon, Matrix, SitesOnMap, Tree};
 
 /// How good or bad something is, shown by colour and sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,6 +70,10 @@ pub enum Block {
     /// Names with their values.
     Facts(Vec<(String, Cell)>),
     Table(Table),
+    Tree(Tree),
+    Matrix(Matrix),
+    /// A heading within a section.
+    Heading(String),
     /// Preformatted text, such as a document.
     Code(String),
     /// Links to related pages.

@@ -5,7 +5,7 @@ use verbund_texts::t;
 
 use crate::html::form::{Ids, form};
 use crate::html::{
-    Block, Card, Cell, Frame, Icon, Post, Section, Table, Tone, drawing, map, times,
+    Block, Card, Cell, Frame, Icon, Post, Section, Table, Tone, commands, drawing, map, times,
 };
 
 impl Tone {
@@ -75,8 +75,16 @@ impl<'a> Renderer<'a> {
         html! { @for one in all { (self.block(one, heading)) } }
     }
 
+    /// Renders a text with short times, and its commands as code.
     pub fn text(&self, text: &str) -> Markup {
-        times::shortened(text, &self.frame.today)
+        let (mut rest, mut parts) = (text, Vec::new());
+        while let Some((before, command, after)) = commands::split(rest) {
+            parts.push((before, command));
+            rest = after;
+        }
+
+        let prose = |text| times::shortened(text, &self.frame.today);
+        html! { @for (before, command) in parts { (prose(before)) code.command { (command) } } (prose(rest)) }
     }
 
     fn block(&self, block: &Block, heading: &str) -> Markup {
@@ -89,6 +97,9 @@ impl<'a> Renderer<'a> {
                 dl { @for (name, value) in facts { div { dt { (name) } dd { (self.cell(value)) } } } }
             },
             Block::Table(table) => self.table(table, heading),
+            Block::Tree(tree) => self.tree(tree),
+            Block::Matrix(matrix) => self.matrix(matrix),
+            Block::Heading(text) => html! { h3.part { (text) } },
             Block::Code(text) => html! { pre tabindex="0" { code { (text) } } },
             Block::Links(links) => {
                 let links =

@@ -60,6 +60,30 @@ fn all_texts_are_escaped() {
             rows: vec![vec![cell()]],
             empty: evil.into(),
         }),
+        Block::Heading(evil.into()),
+        Block::Text(format!("Run: verbund {evil}")),
+        Block::Tree(Tree {
+            caption: evil.into(),
+            head: vec![evil.into(); 4],
+            rows: vec![TreeRow {
+                depth: 1,
+                kind: evil.into(),
+                name: evil.into(),
+                state: cell(),
+                reasons: vec![evil.into()],
+                figures: vec![evil.into()],
+                images: vec![evil.into()],
+                link: Some(cell()),
+            }],
+        }),
+        Block::Matrix(Matrix {
+            caption: evil.into(),
+            corner: evil.into(),
+            columns: vec![(cell(), evil.into()); 20],
+            rows: [Ok(vec![Some(cell())]), Err(evil.into())]
+                .map(|cells| MatrixRow { name: cell(), note: evil.into(), cells })
+                .into(),
+        }),
         Block::Code(evil.into()),
         Block::Links(vec![cell()]),
         Block::Map(SitesOnMap { sites: vec![site] }),

@@ -7,6 +7,7 @@ pub mod drills;
 pub mod gate;
 pub mod handlers;
 pub mod input;
+pub mod inventories;
 pub mod kept;
 pub mod live;
 pub mod record;

@@ -1,4 +1,4 @@
-//! Reads logs and events of a workload from another site than the one where it runs, as users with
+//! Reads logs, events and pods of a workload from another site than the one where it runs, as users with
 //! and without permission.
 
 use std::path::Path;
@@ -6,7 +6,9 @@ use std::path::Path;
 use serde_json::Value;
 use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT, until_true};
 
+use crate::pods;
 use crate::sites::{page, port, two_sites};
+use crate::two_clusters::Page;
 
 /// Registers a cluster of sued and starts its agent. Returns the agent with the port of its
 /// metrics.
@@ -169,6 +171,10 @@ fn logs_and_events_are_readable_at_other_sites() {
     check_server_plan(&cli);
     check_permissions(&cli);
     check_following(&cli);
+    let ui = Page::open(&cli);
+    pods::name_the_cause_of_a_failure(&cli, &ui);
+    pods::paused_agent_does_not_block_the_page(&cli, &running);
+
     // The daemons do not store or log these lines.
     for kept in ["nord/data", "sued/data", "nord/log", "sued/log"] {
         assert!(
@@ -189,9 +195,11 @@ fn logs_and_events_are_readable_at_other_sites() {
             && said.err.contains("not connected to any reachable node")
     };
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
+    pods::are_unknown(&cli, &ui, "not connected to any reachable node");
     drop(at_sued);
     let gone = |said: &Said| said.code == 1 && said.err.contains("No node of site sued answered");
     cli.until(&["--lang", "en", "--context", "anna", "logs", "register"], gone);
+    pods::are_unknown(&cli, &ui, "What runs there is unknown: ");
     drop(at_nord);
 }
 

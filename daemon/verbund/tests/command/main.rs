@@ -35,6 +35,7 @@ mod moving;
 mod names;
 mod old_commands;
 mod pod_security;
+mod pods;
 mod pruning;
 mod readme;
 mod repositories;

@@ -88,6 +88,7 @@ fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
 
     // Deleting the evidence has the same effect as its end.
     scene.run("bert", "delete evidence dvs-cluster-sued-1 --yes").expect(0);
+    breach_is_shown_at_the_other_site(&scene);
     contains(
         &agree(&scene, "minimum", &json!({ "document": { "evidence": ["dvs-cluster"] } })),
         &["no new copies: sued-1"],
@@ -115,6 +116,36 @@ fn broken_rule_keeps_new_copies_away_until_it_is_excepted() {
         &scene.run("one", "check --cluster sued-1 --date 2020-01-01").expect(1),
         &["no report"],
     );
+}
+
+/// The users of nord see that sued-1 breaks a rule: by its evidence, and by sued's own warning once
+/// they have its address.
+fn breach_is_shown_at_the_other_site(scene: &Scene) {
+    scene.apply("anna", "Workload", "mobil", &tagged("1", &["nord"])).expect(0);
+    scene.until("get placements mobil -o json", |said| said.out.contains("\"ready\""));
+    scene.apply("anna", "Workload", "mobil", &tagged("1", &["nord", "sued"])).expect(0);
+    let is_shown = |text: &str| {
+        contains(&scene.run("one", "status"), &[text, "verbund check --cluster sued-1"]);
+        contains(&scene.run("anna", "move mobil --to sued-1 --dry-run"), &[text]);
+    };
+    is_shown("Cluster sued-1 has no valid evidence");
+
+    let sued = scene.sites[1].admin_address();
+    for context in ["one", "anna"] {
+        scene
+            .run(context, &format!("context add {context} --replace --other sued={sued}"))
+            .expect(0);
+    }
+    let breach = "Cluster sued-1 does not keep a binding rule";
+    is_shown(breach);
+    Page::open(&scene.cli).shows("/workloads/mobil/move?how=relocate&to=sued-1", breach);
+
+    let coordinator = Page::of(&scene.cli, "one");
+    coordinator.shows("/", breach);
+    let matrix = coordinator.send("GET /rules", "");
+    for once in ["<span>broken</span>", "Repair it.", "<span>kept</span>"] {
+        assert_eq!(matrix.matches(once).count(), 1, "{once} in {matrix}");
+    }
 }
 
 #[test]

@@ -1,17 +1,18 @@
-//! The federation's rules: all clusters and sites in one table, and the report about each of them.
+//! The federation's rules: all clusters and sites in one matrix, and the report about each of them.
 //! Reports are not in the state, so these pages ask the sites once, and are not updated.
 
-use verbund_api::ProblemKind;
+mod matrix;
+
 use verbund_client::failure::Failure;
-use verbund_client::now;
 use verbund_model::resource::{Cluster, EvidenceSubject, ExceptionSubject, Site};
 use verbund_model::view::Kind;
 use verbund_operations::documents::moment::Moment;
-use verbund_operations::rules::{self, Found, Wanted};
+use verbund_operations::rules::{self, Wanted};
 use verbund_rules::{Report, Rule, RuleOutcome, RuleResult};
 use verbund_texts::t;
 use verbund_view::rules::{self as view, Form as FileForm};
 
+pub use self::matrix::all;
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
 use crate::pages::members::evidence::exception_form;
@@ -22,10 +23,6 @@ use crate::server::input::Input;
 
 /// Objects that a table names for a rule.
 const NAMED: usize = 20;
-/// Rows in the list of what to repair first. The others are folded away.
-const FIRST: usize = 10;
-
-type Answer = (EvidenceSubject, Result<Found, Failure>);
 
 fn path_of(subject: &EvidenceSubject) -> String {
     format!("/rules/{subject}")
@@ -70,149 +67,6 @@ fn rule_link(rule: &Rule) -> Cell {
     Cell::link(rule.id.as_str(), path("/rules", &rule.id))
 }
 
-/// Shows all clusters and sites that the user may see, and what an operator should repair first.
-pub async fn all(ui: &WebUi) -> Result<Page, Failure> {
-    let mut page = Page { title: t!("page-rules"), still: true, ..Page::default() };
-    let in_force = rules::in_force(&ui.live).await?;
-    if in_force.is_empty() {
-        page.lead = vec![
-            Block::Text(t!("page-rules-none")),
-            Block::Links(vec![Cell::link(t!("page-apply"), "/apply")]),
-        ];
-        return Ok(page);
-    }
-
-    let clusters = ui.live.typed::<Cluster>(Kind::Cluster);
-    let clusters = clusters.iter().map(|cluster| EvidenceSubject::Cluster(cluster.name.clone()));
-    let sites = ui.live.typed::<Site>(Kind::Site);
-    let subjects =
-        clusters.chain(sites.iter().map(|site| EvidenceSubject::Site(site.name.clone())));
-    let mut answers =
-        rules::latest(&ui.client, subjects.filter(|one| site_of(ui, one).is_some()).collect())
-            .await;
-    answers.sort_by_key(is_of_others);
-
-    page.lead = vec![Block::Text(t!("page-rules-text"))];
-    page.sections.extend(to_repair(ui, &answers));
-    page.sections.push(section(
-        "results",
-        t!("page-rules-results"),
-        vec![Block::Table(verdicts(ui, &answers).await?)],
-    ));
-    for (id, title, sites) in
-        [("clusters", t!("page-rules-clusters"), false), ("sites", t!("page-rules-sites"), true)]
-    {
-        let rules = in_force.about(sites);
-        let blocks = matrix(title.clone(), &rules, &answers, sites);
-        page.sections.extend((!rules.is_empty()).then(|| section(id, title, blocks)));
-    }
-    Ok(page)
-}
-
-fn is_of_others((_, found): &Answer) -> bool {
-    found.as_ref().is_err_and(|failure| failure.kind() == Some(ProblemKind::NotAuthorised))
-}
-
-fn to_repair(ui: &WebUi, answers: &[Answer]) -> Option<Section> {
-    let me = Me::of(ui);
-    let own = answers
-        .iter()
-        .filter(|(subject, _)| site_of(ui, subject).is_some_and(|site| me.operates(&site)));
-    let reports: Vec<&Report> =
-        own.filter_map(|(_, found)| Some(&found.as_ref().ok()?.report)).collect();
-
-    let results = reports
-        .iter()
-        .flat_map(|report| report.results.iter().map(move |result| (*report, result)));
-    let mut open: Vec<_> = results.filter(|(_, result)| result.is_open()).collect();
-    open.sort_by_key(|(_, result)| result.urgency());
-
-    let mut table = results_table(t!("page-rules-first"), open.iter().copied());
-    table.head.insert(1, t!("column-subject"));
-    for (row, (report, _)) in table.rows.iter_mut().zip(&open) {
-        row.insert(1, Cell::link(view::title(&report.subject), path_of(&report.subject)));
-    }
-    let more = t!("page-rules-more", count = open.len().saturating_sub(FIRST));
-    (!reports.is_empty())
-        .then(|| section("first", t!("page-rules-first"), folded(table, FIRST, more)))
-}
-
-/// Shows the first rows of a table, and folds the others away under a title.
-fn folded(mut table: Table, shown: usize, title: String) -> Vec<Block> {
-    if table.rows.len() <= shown {
-        return vec![Block::Table(table)];
-    }
-    let (caption, head, rows) = (title.clone(), table.head.clone(), table.rows.split_off(shown));
-    let rest = Table { caption, head, rows, ..Table::default() };
-    vec![Block::Table(table), Block::Details(title, vec![Block::Table(rest)])]
-}
-
-async fn verdicts(ui: &WebUi, answers: &[Answer]) -> Result<Table, Failure> {
-    let attested = rules::attested(&ui.live).await?;
-    let row = |answer @ (subject, found): &Answer| {
-        let verdict = match found {
-            Ok(found) => marked(view::verdict(found)),
-            Err(_) if is_of_others(answer) => t!("page-rules-of-others").into(),
-            Err(failure) => Cell::marked(Tone::Unknown, failure.problem()),
-        };
-        let title = match is_of_others(answer) {
-            true => view::title(subject).into(),
-            false => Cell::link(view::title(subject), path_of(subject)),
-        };
-        let measured = found.as_ref().map(|found| verbund_texts::local(found.report.measured));
-        let evidence = view::evidence(attested.get(subject));
-        vec![title, verdict, evidence.into(), measured.unwrap_or_default().into()]
-    };
-
-    Ok(Table {
-        caption: t!("page-rules-results"),
-        head: vec![
-            t!("column-subject"),
-            t!("column-result"),
-            t!("kind-evidence"),
-            t!("page-rules-measured"),
-        ],
-        rows: answers.iter().map(row).collect(),
-        empty: t!("page-none"),
-    })
-}
-
-/// Has a row for each rule, the worst first, and a column for each whole report. Rules that all keep
-/// are folded away.
-fn matrix(caption: String, rules: &[Rule], answers: &[Answer], sites: bool) -> Vec<Block> {
-    let whole = answers
-        .iter()
-        .filter_map(|(_, found)| found.as_ref().ok().filter(|found| !found.is_partial));
-    let reports: Vec<&Report> = whole
-        .map(|found| &found.report)
-        .filter(|report| matches!(report.subject, EvidenceSubject::Site(_)) == sites)
-        .collect();
-
-    let row = |rule: &Rule| {
-        let results = reports
-            .iter()
-            .map(|report| (report, report.results.iter().find(|one| one.rule.id == rule.id)));
-        let worst = results.clone().filter_map(|(_, one)| one.map(RuleResult::urgency)).min();
-        let cells = results.map(|(report, one)| match one {
-            Some(one) if one.outcome == RuleOutcome::Kept => marked(view::outcome(one)),
-            Some(one) => marked(view::outcome(one)).to(path_of(&report.subject)),
-            None => "-".into(),
-        });
-        (
-            worst,
-            [rule_link(rule), view::level(rule, now()).into()].into_iter().chain(cells).collect(),
-        )
-    };
-    let mut rows: Vec<(_, Vec<Cell>)> = rules.iter().map(row).collect();
-    rows.sort_by_key(|(worst, _)| *worst);
-    let shown = rows.partition_point(|(worst, _)| !matches!(worst, Some((.., RuleOutcome::Kept))));
-
-    let names = reports.iter().map(|report| report.subject.name().to_owned());
-    let head = [t!("column-rule"), t!("rules-level")].into_iter().chain(names).collect();
-    let rows = rows.into_iter().map(|(_, cells)| cells).collect();
-    folded(Table { caption, head, rows, empty: t!("rules-good") }, shown, t!("page-rules-kept"))
-}
-
 fn results_table<'a>(
     caption: String,
     results: impl Iterator<Item = (&'a Report, &'a RuleResult)>,
@@ -223,7 +77,7 @@ fn results_table<'a>(
             rule_link(&result.rule),
             marked((shown, format!("{}: {word}", view::level(&result.rule, report.measured)))),
             view::finding(result, NAMED).into(),
-            view::advice(result, &report.subject).join(" ").into(),
+            view::advice(result, &report.subject).join("\n").into(),
         ]
     };
     let head =
@@ -342,7 +196,7 @@ pub fn planned(reports: &[Report]) -> Vec<Block> {
     let alert = |(clusters, report): (String, &Report)| {
         let line = |one: &RuleResult| {
             let (found, advice) =
-                (view::finding(one, NAMED), view::advice(one, &report.subject).join(" "));
+                (view::finding(one, NAMED), view::advice(one, &report.subject).join("\n"));
             Cell::from(format!(
                 "{} ({}): {found}. {advice}",
                 one.rule.id,

@@ -6,7 +6,7 @@ use verbund_agent_core::{ClusterEvent, LogLine, LogQuery, Question};
 use verbund_api::wire::Answers;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_model::WorkloadName;
+use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::workloads::{logs, query};
 use verbund_texts::{naive, t};
 use verbund_view::{clean_line, events};
@@ -21,21 +21,51 @@ use crate::server::input::Input;
 /// The number of lines for each container.
 const LINES: u32 = 200;
 /// The names of the filters.
-const FILTERS: [&str; 3] = ["q", "cluster", "container"];
+const FILTERS: [&str; 5] = ["q", "cluster", "container", "pod", "previous"];
+
+/// Returns the address of a pod's logs. `previous` chooses those from before its last restart.
+pub fn of_pod(workload: &str, cluster: &str, pod: &str, previous: bool) -> String {
+    let mut query = form_urlencoded::Serializer::new(String::new());
+    query.extend_pairs([("cluster", cluster), ("pod", pod)]);
+    query.extend_pairs(previous.then_some(("previous", "yes")));
+    format!("{}/output?{}", path("/workloads", workload), query.finish())
+}
+
+/// Returns the cluster of the chosen pod. No other is asked then, so none can delay the page.
+fn only_cluster(input: &Input) -> Option<ClusterName> {
+    input.get("cluster").parse().ok().filter(|_| !input.get("pod").is_empty())
+}
 
 pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>, Failure> {
     let Some(workload) = Shop::of(ui).workload(name).map(|one| one.name.clone()) else {
         return Ok(None);
     };
     let (client, here) = (ui.writer().await?, path("/workloads", name) + "/output");
-    let events = Question::Events(workload.clone());
-    let (wrote, noted) =
-        tokio::join!(ask(&client, &workload), query::ask::<ClusterEvent>(&client, &events, None));
+    let (events, cluster) = (Question::Events(workload.clone()), only_cluster(input));
+    let (wrote, noted) = tokio::join!(
+        ask(&client, &workload, input),
+        query::ask::<ClusterEvent>(&client, &events, cluster.as_ref())
+    );
+
+    let (pod, previous) = (input.get("pod"), input.has("previous"));
+    let other_run = |text| Cell::link(text, of_pod(name, input.get("cluster"), pod, !previous));
+    let all_pods = Cell::link(t!("page-output-show-all"), here.as_str());
+    let (heading, more) = match (pod, previous) {
+        ("", _) => (t!("page-output"), Vec::new()),
+        (_, false) => (
+            t!("page-output-of-pod", pod = pod),
+            vec![other_run(t!("page-output-show-before")), all_pods],
+        ),
+        (_, true) => (
+            t!("page-output-before", pod = pod),
+            vec![other_run(t!("page-output-show-current")), all_pods],
+        ),
+    };
 
     let sections = vec![
         section(
             "wrote",
-            t!("page-output"),
+            heading,
             or_why(wrote.as_ref().map(|answers| written(answers, input, &here))),
         ),
         section("noted", t!("page-events"), or_why(noted.as_ref().map(happened))),
@@ -52,8 +82,10 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>,
         format!("{here}?{other}"),
     );
 
-    let (title, head) =
-        (t!("page-output-of", workload = name), Head { action: Some(other), ..Head::default() });
+    let (title, head) = (
+        t!("page-output-of", workload = name),
+        Head { action: Some(other), more, ..Head::default() },
+    );
     // Each update asks the agents again, so there are none unless the user follows.
     Ok(Some(Page { title, head, sections, still: !follows, polls: follows, ..Page::default() }))
 }
@@ -61,20 +93,24 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>,
 /// Returns the lines that pass the filters, as a file.
 pub async fn file(ui: &WebUi, name: &str, input: &Input) -> Result<Done, Failure> {
     let workload = &Shop::of(ui).workload(name).ok_or_else(gone)?.name;
-    let content = text(&ask(&ui.writer().await?, workload).await?, input).into_bytes();
+    let content = text(&ask(&ui.writer().await?, workload, input).await?, input).into_bytes();
     Ok(Done::File { name: format!("{workload}.log"), content })
 }
 
-async fn ask(client: &Client, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
+async fn ask(
+    client: &Client,
+    workload: &WorkloadName,
+    input: &Input,
+) -> Result<Answers<LogLine>, Failure> {
     let query = LogQuery {
         workload: workload.clone(),
-        pod: None,
+        pod: Some(input.get("pod").to_owned()).filter(|pod| !pod.is_empty()),
         container: None,
         tail: LINES,
         since: None,
-        previous: false,
+        previous: input.has("previous"),
     };
-    query::ask(client, &Question::Logs(query), None).await
+    query::ask(client, &Question::Logs(query), only_cluster(input).as_ref()).await
 }
 
 /// Returns the lines that pass the filters, each with its time and source.
@@ -102,23 +138,24 @@ fn written(answers: &Answers<LogLine>, input: &Input, here: &str) -> Vec<Block> 
         Field::Choice { name, label, options, value: input.get(name).to_owned() }
     };
 
-    let fields = vec![
+    let hidden = |name: &'static str| Field::Hidden(name, input.get(name).to_owned());
+    let clusters = lines.iter().map(|(cluster, _)| cluster.as_str()).collect();
+    let mut fields = vec![
         search::field(input),
-        choice(
-            "cluster",
-            t!("column-cluster"),
-            lines.iter().map(|(cluster, _)| cluster.as_str()).collect(),
-        ),
+        match only_cluster(input) {
+            Some(_) => hidden("cluster"),
+            None => choice("cluster", t!("column-cluster"), clusters),
+        },
         choice(
             "container",
             "Container".to_owned(),
             lines.iter().map(|(_, line)| line.container.as_str()).collect(),
         ),
-        Field::Hidden("follow", input.get("follow").to_owned()),
     ];
+    fields.extend(["pod", "previous", "follow"].map(hidden));
     let filters =
         Form { action: here.to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
-    let fields = FILTERS.map(|name| Field::Hidden(name, input.get(name).to_owned())).into();
+    let fields = FILTERS.map(hidden).into();
     let save =
         Form { action: here.to_owned(), fields, button: t!("page-save-file"), ..Form::default() };
 

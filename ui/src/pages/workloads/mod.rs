@@ -9,5 +9,6 @@ pub mod logs;
 pub mod moves;
 pub mod new_workload;
 pub mod outages;
+pub mod pods;
 pub mod secrets;
 pub mod workload;

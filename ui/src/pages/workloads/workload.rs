@@ -58,6 +58,7 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
 
     let moves = if is_mine { moves(ui, &workload, placement.as_ref()) } else { Vec::new() };
     let mut sections = vec![runs(ui, placement.as_ref())];
+    sections.push(super::pods::overview(ui, &workload.name).await);
     sections.extend((!shop.me.is_visitor).then(|| ways(&workload, moves.clone(), is_mine)));
     let outages = outage::of_workload(&ui.live, &workload.name).await?;
     sections.extend(outages.first().map(timeline::show));
@@ -168,7 +169,7 @@ async fn head(
         action: buttons.next(),
         more: buttons.collect(),
         tabs: vec![
-            (t!("page-overview"), &["runs", "timeline", "ways", "kept"]),
+            (t!("page-overview"), &["runs", "pods", "timeline", "ways", "kept"]),
             (t!("column-standby"), &["standby"]),
             (t!("page-placement"), &["why"]),
             (t!("page-order-history"), &["outages", "history"]),

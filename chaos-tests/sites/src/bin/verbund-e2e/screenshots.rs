@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
-use serde_json::Value;
+use serde_json::{Value, json};
 use verbund_kit::market::{CUSTOMER, DELIVERY, ENTRY, Market, ORDER, TEMPLATE};
 use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
@@ -18,6 +18,12 @@ const MAIN_PAGES: [&str; 6] =
     ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
 const SETTLE: Duration = Duration::from_millis(500);
+
+/// Sets of rules, each with the prefix of its screenshots.
+const RULES: [(&str, &str); 2] = [
+    ("few-", include_str!("../../../../../deploy/demo/rules.yaml")),
+    ("many-", include_str!("../../../../../deploy/rules/default-rules.yaml")),
+];
 
 /// Realistic offers and evidence.
 const FURNITURE: &str = r#"
@@ -292,6 +298,10 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
         "/orders/melde-db/change",
     ];
     camera.take(&Ui::start(&federation.cli, CUSTOMER).await?, "customer-", &theirs).await?;
+    operator.apply(&federation, 0, &[failing()?]).await?;
+    let pages = ["/workloads/elterngeld", "/workloads/elterngeld/output?cluster=s1-1&pod=antrag-1"];
+    camera.take(&Ui::start(&federation.cli, "s1").await?, "failing-", &pages).await?;
+    rules(&federation, &mut camera).await?;
     exclusion(&federation, &mut camera).await?;
 
     let Camera { out, pages, found, .. } = camera;
@@ -300,6 +310,69 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
         out.display()
     );
     ensure!(found == 0, "axe found {found} faults");
+    Ok(())
+}
+
+/// Returns a workload with pods that run, crash, and lack their image.
+fn failing() -> Result<Workload> {
+    let mut workload =
+        Workload::new("elterngeld", Mode::Parallel { copies: 1 })?.only_at(&["s1", "s3"])?;
+    let web = workload.spec.manifests[0].to_value();
+    let deployment = |(name, script, containers): (&str, &str, &[&str])| {
+        let mut body: Value = serde_json::from_str(&web.to_string().replace("web", name))?;
+        body["spec"]["replicas"] = if script.is_empty() { 2 } else { 1 }.into();
+
+        let pod = &mut body["spec"]["template"];
+        pod["metadata"]["annotations"] = json!({ "verbund.de/simulate": script });
+        let container = |name: &&str| {
+            let mut one = pod["spec"]["containers"][0].clone();
+            (one["name"], one["image"]) =
+                (json!(name), json!(format!("registry.example/{name}:2.4.1")));
+            one
+        };
+        pod["spec"]["containers"] = containers.iter().map(container).collect();
+        Ok(body)
+    };
+
+    let kinds: [(_, _, &[_]); 3] = [
+        ("antrag", "", &["antrag", "proxy"]),
+        ("bescheide", "crash", &["bescheide"]),
+        ("export", "fail", &["export"]),
+    ];
+    let mut all = kinds.into_iter().map(deployment).collect::<Result<Vec<Value>>>()?;
+    all.push(
+        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "settings" } }),
+    );
+
+    workload.spec.manifests = serde_json::from_value(all.into())?;
+    let amounts = &mut workload.spec.requirements.amounts;
+    (amounts.cpu_millis, amounts.memory_bytes, amounts.pods) = (100, 256 << 20, 4);
+    Ok(workload)
+}
+
+/// Takes a coordinator's pages with the few rules of the demo, and then with the default rules.
+async fn rules(federation: &Federation, camera: &mut Camera) -> Result<()> {
+    let (cli, file) = (&federation.cli, federation.cli.path("rules.yaml").display().to_string());
+    (0..federation.sites.len()).try_for_each(|site| federation.advertise_api(site))?;
+
+    for (whose, rules) in RULES {
+        std::fs::write(&file, rules)?;
+        let said = cli.say(&["--context", "coordinator-1", "apply", "-f", &file])?;
+        let proposal = said.err.split_whitespace().last().context("a proposal")?;
+        cli.run(&["--context", "coordinator-2", "approve", proposal, "--yes"])?;
+
+        for site in &federation.sites {
+            let (name, cluster) = (site.name.as_str(), site.clusters[0].name.as_str());
+            for subject in [["--site", name], ["--cluster", cluster]] {
+                cli.run_to(
+                    &[&["--context", name, "check", "--now"][..], &subject].concat(),
+                    &[0, 3, 4],
+                )?;
+            }
+        }
+        let pages = ["/", "/rules", "/rules/cluster/s1-1"];
+        camera.take(&Ui::start(cli, "coordinator-1").await?, whose, &pages).await?;
+    }
     Ok(())
 }
 
