@@ -37,7 +37,8 @@ pub fn title(cluster: &ClusterName, role: Option<CopyRole>) -> String {
     role.map_or_else(|| cluster.to_string(), |role| format!("{cluster} ({})", placing::role(role)))
 }
 
-/// Returns the rows of an object, its pods, and their containers if they have several.
+/// Returns the rows of an object, its pods, and the containers of a pod that has several and a
+/// problem or restarts.
 #[must_use]
 pub fn rows(object: &LiveObject, role: Option<CopyRole>) -> Vec<Row> {
     if object.kind == "Pod" {
@@ -97,9 +98,9 @@ fn of_pod(pod: &LivePod, depth: usize) -> Vec<Row> {
     row.reasons.extend((!pod.message.is_empty()).then(|| pod.message.clone()));
 
     let shown: Vec<_> = pod.containers.iter().filter(|one| !one.is_finished_init()).collect();
-    if let [only] = shown[..] {
-        row.reasons.extend(reasons(only));
-        row.images.push(image(&only.image));
+    if shown.len() == 1 || (!has_problem(pod) && pod.restarts == 0) {
+        row.reasons.extend(shown.iter().flat_map(|one| reasons(one)));
+        row.images.extend(shown.iter().map(|one| image(&one.image)));
         return vec![row];
     }
 

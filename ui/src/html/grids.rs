@@ -6,9 +6,6 @@ use verbund_texts::t;
 use crate::html::render::Renderer;
 use crate::html::{Cell, Tone};
 
-/// A matrix with more columns turns their names upright, and shows only signs in its cells.
-const ROOMY: usize = 6;
-
 /// Objects with the pods below them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tree {
@@ -53,6 +50,11 @@ pub struct MatrixRow {
     pub cells: Result<Vec<Option<Cell>>, String>,
 }
 
+impl Matrix {
+    /// With more columns, their names stand upright, and cells show only signs.
+    pub const ROOMY: usize = 6;
+}
+
 impl Renderer<'_> {
     pub(super) fn tree(&self, Tree { caption, head, rows }: &Tree) -> Markup {
         html! {
@@ -89,7 +91,7 @@ impl Renderer<'_> {
     }
 
     pub(super) fn matrix(&self, Matrix { caption, corner, columns, rows }: &Matrix) -> Markup {
-        let is_dense = columns.len() > ROOMY;
+        let is_dense = columns.len() > Matrix::ROOMY;
         html! {
             div.wide.matrix.dense[is_dense] data-name=(t!("page-table", caption = caption.as_str())) {
                 table {

@@ -299,7 +299,8 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     ];
     camera.take(&Ui::start(&federation.cli, CUSTOMER).await?, "customer-", &theirs).await?;
     operator.apply(&federation, 0, &[failing()?]).await?;
-    let pages = ["/workloads/elterngeld", "/workloads/elterngeld/output?cluster=s1-1&pod=antrag-1"];
+    let pages =
+        ["/workloads/elterngeld", "/workloads/elterngeld/output?cluster=s3-1&pod=bescheide-3"];
     camera.take(&Ui::start(&federation.cli, "s1").await?, "failing-", &pages).await?;
     rules(&federation, &mut camera).await?;
     exclusion(&federation, &mut camera).await?;
@@ -336,7 +337,7 @@ fn failing() -> Result<Workload> {
 
     let kinds: [(_, _, &[_]); 3] = [
         ("antrag", "", &["antrag", "proxy"]),
-        ("bescheide", "crash", &["bescheide"]),
+        ("bescheide", "crash", &["bescheide", "proxy"]),
         ("export", "fail", &["export"]),
     ];
     let mut all = kinds.into_iter().map(deployment).collect::<Result<Vec<Value>>>()?;

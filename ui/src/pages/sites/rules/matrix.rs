@@ -7,7 +7,7 @@ use verbund_client::now;
 use verbund_model::resource::{Cluster, EvidenceSubject, Site};
 use verbund_model::view::Kind;
 use verbund_operations::rules::{self, Attested, Found, mistake};
-use verbund_rules::{Report, Rule, RuleOutcome, RuleResult};
+use verbund_rules::{Report, Rule, RuleOutcome, RuleResult, SITE};
 use verbund_texts::{local, t};
 use verbund_view::rules as view;
 
@@ -39,7 +39,7 @@ pub async fn all(ui: &WebUi) -> Result<Page, Failure> {
     let mut columns = in_force.rules;
     columns.sort_by_cached_key(|rule| {
         let worst = results(&answers, rule).map(|(_, result)| result.urgency()).min();
-        (worst.is_none(), worst)
+        (rule.applies_to == SITE, worst.is_none(), worst)
     });
     let is_kept =
         |rule: &Rule| results(&answers, rule).all(|(_, one)| one.outcome == RuleOutcome::Kept);
@@ -63,7 +63,10 @@ pub async fn all(ui: &WebUi) -> Result<Page, Failure> {
 
     let mut blocks = match first.is_empty() {
         true => vec![Block::Text(t!("page-rules-no-findings"))],
-        false => vec![matrix(t!("page-rules-results"), first), legend()],
+        false if columns.len() > Matrix::ROOMY => {
+            vec![matrix(t!("page-rules-results"), first), legend()]
+        }
+        false => vec![matrix(t!("page-rules-results"), first)],
     };
     if !rest.is_empty() {
         let title = t!("page-rules-other-subjects", count = rest.len());
@@ -170,8 +173,8 @@ fn remedies(answers: &[Answer], columns: &[Rule]) -> Option<Section> {
         for (subject, result) in &open {
             let name = if open.len() == 1 { subject.name() } else { "NAME" };
             let mut advice = view::advice_for(result, name);
-            if advice.is_empty() {
-                advice.push(view::finding(result, 0));
+            if result.outcome == RuleOutcome::NotMeasurable {
+                advice.insert(0, view::finding(result, 0));
             }
             advice.retain(|sentence| !sentences.contains(sentence));
             sentences.extend(advice);
@@ -180,8 +183,8 @@ fn remedies(answers: &[Answer], columns: &[Rule]) -> Option<Section> {
     };
 
     let (title, rows): (_, Vec<_>) =
-        (t!("rules-remedy"), columns.iter().filter_map(fact).collect());
-    let head = vec![t!("column-rule"), title.clone()];
+        (t!("page-rules-first"), columns.iter().filter_map(fact).collect());
+    let head = vec![t!("column-rule"), t!("rules-remedy")];
     let table = Table { caption: title.clone(), head, rows, ..Table::default() };
     (!table.rows.is_empty()).then(|| section("remedies", title, vec![Block::Table(table)]))
 }
