@@ -13,6 +13,7 @@ mod image;
 mod lag;
 mod objects;
 mod observer;
+pub(crate) mod passwords;
 mod sample;
 mod settings;
 mod tracker;

@@ -109,6 +109,7 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Rendered {
     });
 
     let scaled = scaled(&manifests);
+    let passwords = postgres::passwords::secrets(manifests.iter().map(|one| &one.body));
     let standby = copy.role == DesiredRole::Standby;
     let desired = manifests
         .into_iter()
@@ -133,6 +134,11 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Rendered {
         .map(DesiredObject::of)
         .chain(objects)
         .collect();
+    for one in &mut objects {
+        if let Some(watched) = postgres::passwords::watched(&one.object, &passwords) {
+            one.object = Arc::new(watched);
+        }
+    }
     if !standby {
         objects
             .insert(0, DesiredObject::of(base::epoch_config(copy, context.cluster.name.as_str())));

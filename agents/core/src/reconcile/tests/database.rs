@@ -8,14 +8,14 @@ mod upgrades;
 
 use data_encoding::BASE64;
 use serde_json::Value;
-use verbund_model::ClusterName;
 use verbund_model::resource::{
     DatabaseCopy, DatabaseReport, FenceLevel, Mode, Postgres, ReplicaState, Replication, Stuck,
     WalEnd,
 };
+use verbund_model::{ClusterName, Document};
 
 use super::*;
-use crate::desired::{DesiredDatabase, Measuring};
+use crate::desired::{DesiredDatabase, DesiredSecret, Measuring, SecretContent};
 use crate::observed::ObservedPod;
 use crate::postgres::{Database, Observer, Sample, Seen};
 
@@ -660,4 +660,33 @@ fn fields_of_wrong_types_do_not_panic() {
         site.follow(DesiredRole::Active, 1, log("alpha", "beta"));
         assert!(site.spec()["postgresql"]["synchronous"].is_object());
     }
+}
+
+#[test]
+fn only_secrets_with_passwords_get_the_reload_label() {
+    let database = json!({
+        "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
+        "spec": {
+            "instances": 1, "bootstrap": { "initdb": { "secret": { "name": "owner" } } },
+            "managed": { "roles": [{ "name": "reader", "passwordSecret": { "name": "reader" } }] },
+        },
+    });
+    let secret =
+        |name: &str| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name } });
+    let content = SecretContent::Opened { data: Default::default() };
+    let sealed = DesiredSecret { name: "owner".parse().unwrap(), stamp: "1-1".into(), content };
+
+    let mut site = Site::new(DesiredRole::Active);
+    let manifests = [database, secret("reader"), secret("other")];
+    site.copy.manifests = manifests.iter().map(|one| Document::from_value(one).unwrap()).collect();
+    site.copy.secrets = vec![sealed].into();
+    site.run();
+
+    let secrets = site.toy.objects.iter().filter(|(key, _)| key.kind.kind == "Secret");
+    let watched: Vec<(&str, bool)> = secrets
+        .map(|(key, body)| {
+            (key.name.as_str(), body["metadata"]["labels"]["cnpg.io/reload"] == "true")
+        })
+        .collect();
+    assert_eq!(watched, [("other", false), ("owner", true), ("reader", true)]);
 }
