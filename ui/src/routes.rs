@@ -60,7 +60,7 @@ pub fn pages() -> Pages {
 
         // Members
         .at("/coordinators", async |ui, [], _| coordinators::page(&ui).await)
-        .at("/admissions/{hash}", async |ui, [hash], _| admissions::page(&ui, &hash))
+        .at("/admissions/{hash}", async |ui, [hash], _| admissions::page(&ui, &hash).await)
         .at("/proposals/{hash}", async |ui, [hash], _| proposals::page(&ui, &hash).await)
         .at("/exceptions/{name}", async |ui, [name], _| exceptions::page(&ui, &name))
         .at("/exclusion", async |ui, [], query| exclusion::begin(&ui, &query).await)

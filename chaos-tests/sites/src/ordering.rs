@@ -136,4 +136,30 @@ impl Federation {
         ensure!(query(&access, "SELECT 1").is_err(), "the database accepts any password");
         Ok(serve)
     }
+
+    /// Replaces the password of the ordered database, as its provider does after an exclusion.
+    /// Fails unless the database then accepts only the customer's new one.
+    pub async fn renew_database_password(&self) -> Result<()> {
+        let market = Market(&self.kit);
+        let access = || -> Result<Value> {
+            Ok(market.get(CUSTOMER, "order melde-db")?["status"]["access"].take())
+        };
+        let old = access()?;
+        query(&old, "CREATE TABLE kept AS SELECT 'Meier' AS name")?;
+
+        let delivery = self.kit.cli.text("delivery.yaml");
+        let renew = format!("order fulfil melde-db -f {delivery} --new-secrets --yes");
+        market.run(market.provider(), &renew)?;
+
+        let new = until("the database accepting the new password", async || {
+            let new = access()?;
+            ensure!(new["password"] != old["password"], "the customer has the old password");
+            query(&new, "SELECT name FROM kept")
+        });
+        ensure!(new.await? == "Meier", "the database has lost its rows");
+        let refused = query(&old, "SELECT 1").err().context("the old password still works")?;
+        ensure!(refused.to_string().contains("password authentication failed"), "{refused}");
+        println!("The provider has replaced the password. The database accepts only the new one.");
+        Ok(())
+    }
 }

@@ -84,6 +84,12 @@ impl Client {
         Ok(http)
     }
 
+    /// Returns true if reading would not ask for a passphrase.
+    #[must_use]
+    pub fn can_read_unattended(&self) -> bool {
+        self.can_sign_unattended() || self.cached_identity().is_ok_and(|found| found.is_some())
+    }
+
     /// Returns the user certificate, and requests one if there is none.
     pub(super) async fn identity(&self) -> Result<Arc<LiveIdentity>, Failure> {
         match self.cached_identity()? {

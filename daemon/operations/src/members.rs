@@ -3,6 +3,7 @@
 
 pub mod admission;
 pub mod appointment;
+pub mod checklist;
 pub mod coordinators;
 pub mod crypto;
 pub mod directive;
@@ -19,8 +20,10 @@ pub mod leaving;
 pub mod member;
 pub mod node;
 pub mod organisation;
+pub mod own_key;
 pub mod policy;
 pub mod proposal;
+pub mod readmission;
 pub mod recovery;
 pub mod repair;
 pub mod review;

@@ -80,8 +80,9 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// The words in the log for a drill, and for an incident whose standby may lack rows.
+/// The words in the log for a drill, an exclusion, and an incident whose standby may lack rows.
 const DRILL: &str = "drill, as its operator said";
+const EXCLUSION: &str = "moved because a site was excluded";
 const MISSING_ROWS: &str = " is down, and there is no automatic failover: ";
 
 /// Beginnings of change descriptions in the log, each with the English and German text that users
@@ -108,7 +109,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
         "nach den Regeln automatisch neu platziert",
     ),
     (
-        "moved because a site was excluded",
+        EXCLUSION,
         "moved because a site was excluded",
         "umgezogen, weil ein Standort ausgeschlossen wurde",
     ),
@@ -158,6 +159,12 @@ pub fn verdict_of(description: &str) -> Option<&str> {
 #[must_use]
 pub fn is_drill(description: &str) -> bool {
     description.starts_with(DRILL)
+}
+
+/// Returns true if the log describes a change as a move after an exclusion.
+#[must_use]
+pub fn is_exclusion(description: &str) -> bool {
+    description.starts_with(EXCLUSION)
 }
 
 /// Returns true if the log describes an incident as one whose standby may lack rows.

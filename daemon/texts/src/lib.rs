@@ -22,7 +22,7 @@ use std::sync::OnceLock;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
-pub use happened::{happened, is_about_missing_rows, is_drill, verdict_of};
+pub use happened::{happened, is_about_missing_rows, is_drill, is_exclusion, verdict_of};
 pub use lang::Lang;
 pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
@@ -46,6 +46,7 @@ files!(
     "backup.ftl",
     "catalogue.ftl",
     "check.ftl",
+    "checklist.ftl",
     "cli.ftl",
     "client.ftl",
     "clusters.ftl",

@@ -15,8 +15,8 @@ use crate::cli::{ConfigFile, OwnOr, completion, man};
 use crate::members::coordinator::appoint;
 use crate::members::directive::repair;
 use crate::members::{
-    coordinator, crypto, decide, evidence, exception, finding, invitation, node, org, policy,
-    recover, role, site, task, timings, upgrade, user,
+    checklist, coordinator, crypto, decide, evidence, exception, finding, invitation, node, org,
+    policy, recover, role, site, task, timings, upgrade, user,
 };
 use crate::resources::{delete, describe, get, retry};
 use crate::services::{order, portal};
@@ -121,6 +121,7 @@ pub enum Get {
 #[derive(Subcommand)]
 pub enum Describe {
     Crypto,
+    Exclusion(checklist::DescribeExclusion),
     Files(files::DescribeFiles),
     Standby(workload::DescribeStandby),
     Timings,
@@ -256,6 +257,7 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
         Command::Describe(command) => match command {
             OwnOr::Own(args) => describe::run(app, args).await,
             OwnOr::Subcommand(Describe::Crypto) => crypto::describe_crypto(app).await,
+            OwnOr::Subcommand(Describe::Exclusion(args)) => checklist::run(app, args).await,
             OwnOr::Subcommand(Describe::Files(args)) => files::run(app, args).await,
             OwnOr::Subcommand(Describe::Standby(args)) => {
                 workload::describe_standby(app, args).await

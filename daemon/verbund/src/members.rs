@@ -1,5 +1,6 @@
 //! Commands about the members of the federation, and what they decide together.
 
+pub mod checklist;
 pub mod coordinator;
 pub mod crypto;
 pub mod decide;

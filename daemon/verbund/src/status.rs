@@ -192,6 +192,7 @@ fn waits(waiting: &Waiting) -> Table {
         |count| t!("status-evidence-more", count = count),
     );
     some(|| t!("status-task"), &waiting.tasks, |count| t!("status-tasks-more", count = count));
+    waiting.exclusions.iter().for_each(|one| table.row(vec![t!("page-exclusion"), one.line()]));
     waiting.upgrade.iter().for_each(|text| table.row(vec![t!("status-upgrade"), text.clone()]));
     table
 }

@@ -10,6 +10,7 @@ use verbund_machine::{Impact, Moved, Quorum};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{Absence, AbsentNode, Recovery, SignedDirective, Waiting};
 use verbund_model::{OrgName, SiteName, UserId};
+use verbund_operations::members::checklist::{self, Checklist, What};
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::act;
 use verbund_operations::members::exclusion::{Customers, Unchanged};
@@ -199,6 +200,7 @@ pub fn impact_facts(impact: &Impact, unchanged: &Unchanged) -> Table {
     row(t!("impact-offerings"), list(&mut impact.offerings.iter().map(ToString::to_string)));
     row(t!("impact-customers"), list(&mut customers(&unchanged.customers).into_iter()));
     row(t!("impact-secrets"), list(&mut impact.secrets.iter().cloned()));
+    row(t!("impact-exposed"), exposed(&unchanged.customers));
     row(t!("impact-findings"), list(&mut impact.findings.iter().map(ToString::to_string)));
     row(t!("impact-orphaned"), list(&mut impact.orphaned.iter().map(ToString::to_string)));
     row(t!("impact-strays"), list(&mut impact.strays.iter().cloned()));
@@ -255,8 +257,10 @@ pub fn goes_to(one: &Moved) -> String {
     match (&one.waiting, one.to.is_empty()) {
         (Some(Waiting::NotPlaceable), true) => t!("impact-nowhere"),
         (Some(Waiting::NotPlaceable), false) => t!("impact-partly", clusters = places),
-        (Some(waiting), true) => placing::waiting(waiting),
-        (Some(waiting), false) => format!("{places} ({})", placing::waiting(waiting)),
+        (Some(waiting), true) => placing::waiting_with(waiting, one.protection),
+        (Some(waiting), false) => {
+            format!("{places} ({})", placing::waiting_with(waiting, one.protection))
+        }
         (None, true) if !one.fits => t!("impact-no-standby"),
         (None, false) if !one.fits => t!("impact-without-standby", clusters = places),
         (None, _) => places,
@@ -264,48 +268,47 @@ pub fn goes_to(one: &Moved) -> String {
 }
 
 /// Says what an exclusion does to the orders of customers, if there are any.
-fn customers(Customers { names, running, failing }: &Customers) -> Option<String> {
+fn customers(Customers { names, running, failing, .. }: &Customers) -> Option<String> {
     (!names.is_empty()).then(|| {
         t!("impact-orders", customers = listed(names), running = *running, failing = *failing)
     })
 }
 
-/// Returns the task to inform the customers of excluded organisations, if there are any.
+/// Names the customers whose access data the excluded sites can open. Empty if there are none.
 #[must_use]
-pub fn customers_to_tell(all: &Customers) -> Option<String> {
-    customers(all).map(|orders| t!("directive-to-do-customers", orders = orders))
+pub fn exposed(customers: &Customers) -> String {
+    let all = customers.exposed.iter().map(|(order, customer)| {
+        t!("impact-exposed-order", customer = customer.as_str(), order = order.as_str())
+    });
+    all.collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the tasks that remain after an exclusion. Without its impact, the text is general.
-pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String> {
-    let Some(impact) = impact else { return vec![t!("directive-to-do")] };
-    let unprotected =
-        |one: &&Moved| matches!(one.protection, Protection::Time | Protection::Confirmation);
-    let active: Vec<&Moved> = impact.workloads.iter().filter(|one| one.active).collect();
-    let endangered: Vec<String> =
-        active.iter().copied().filter(unprotected).map(|one| one.workload.to_string()).collect();
+/// Summarises what remains after the exclusion with this number. Without its checklist, the text is
+/// general.
+pub fn still_to_do(number: u64, list: Option<&Checklist>) -> Vec<String> {
+    let command = checklist::command(number);
+    let Some(list) = list else { return vec![t!("checklist-unread", command = command)] };
 
-    let mut all = Vec::new();
+    let endangered: BTreeSet<_> = list
+        .items
+        .iter()
+        .filter_map(|item| match &item.what {
+            What::Copy {
+                workload,
+                protection: Protection::Time | Protection::Confirmation,
+                ..
+            } => Some(workload),
+            _ => None,
+        })
+        .collect();
+
+    let mut all = vec![crate::checklist::headline(list)];
     if !endangered.is_empty() {
-        all.push(t!("directive-to-do-workloads", workloads = endangered.join(", ")));
+        all.push(t!("directive-to-do-workloads", workloads = listed(endangered)));
     }
-    if !active.is_empty() {
-        all.push(t!("directive-to-do-off"));
+    if !list.items.is_empty() {
+        all.push(t!("checklist-next", command = command));
     }
-    if !impact.secrets.is_empty() {
-        all.push(t!("directive-to-do-secrets", secrets = listed(&impact.secrets)));
-    }
-    if !impact.findings.is_empty() {
-        all.push(t!("directive-to-do-findings", findings = listed(&impact.findings)));
-    }
-
-    all.extend(customers_to_tell(&unchanged.customers));
-    all.extend(
-        unchanged
-            .owners
-            .keys()
-            .map(|name| t!("directive-owner-stays", organisation = name.to_string())),
-    );
     all
 }
 
@@ -368,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn exclusion_lists_its_impact_and_remaining_tasks() {
+    fn exclusion_lists_its_impact() {
         let all = json!([
             moved("a", "parallel", true),
             moved("b", "data", true),
@@ -402,34 +405,6 @@ mod tests {
             )),
             "{shown}"
         );
-
-        let left = |impact: &Impact, unchanged: &Unchanged| still_to_do(Some(impact), unchanged);
-        let nothing = Unchanged::default();
-
-        // Only time or a person protects the data of these workloads from an active copy at the
-        // excluded site.
-        let said = left(&impact_of(&all, true), &nothing);
-        assert_eq!(
-            said,
-            [t!("directive-to-do-workloads", workloads = "c, d"), t!("directive-to-do-off")]
-        );
-        assert!(
-            left(&impact_of(&json!([]), true), &nothing).is_empty(),
-            "no tasks remain if no workload is affected"
-        );
-        assert_eq!(left(&impact_of(&json!([]), true), &unchanged).len(), 1);
-        assert_eq!(still_to_do(None, &nothing), [t!("directive-to-do")]);
-
-        let findings = ["wiki-old".parse().unwrap()].into();
-        let known = Impact {
-            secrets: ["kfz.db".to_owned()].into(),
-            findings,
-            ..impact_of(&json!([]), true)
-        };
-        let said = left(&known, &nothing);
-        assert!(said.contains(&t!("directive-to-do-secrets", secrets = "kfz.db")), "{said:?}");
-        assert!(said.contains(&t!("directive-to-do-findings", findings = "wiki-old")), "{said:?}");
-        assert!(impact(&known, &nothing).contains("kfz.db"));
     }
 
     #[test]
@@ -450,6 +425,12 @@ mod tests {
         assert!(shown.contains(&t!("impact-nowhere")), "{shown}");
         let shown = row(json!({ "to": [], "fits": true, "waiting": "person" }));
         assert!(shown.contains(&t!("waiting-person")), "a person has to decide: {shown}");
+
+        let fenced = |protection: &str| {
+            row(json!({ "waiting": { "fence": { "cluster": "ost-a" } }, "protection": protection }))
+        };
+        assert!(fenced("time").contains(&t!("waiting-lease", cluster = "ost-a")));
+        assert!(fenced("confirmation").contains(&t!("waiting-confirmation", cluster = "ost-a")));
 
         // It runs elsewhere, and only loses its standby.
         let shown = row(json!({ "to": [], "fits": false, "active": false }));

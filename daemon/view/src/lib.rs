@@ -2,6 +2,7 @@
 //!
 //! **Never in this crate**: a question to a person, standard output, or a change to the federation.
 
+pub mod checklist;
 pub mod clusters;
 pub mod coordinators;
 pub mod directives;

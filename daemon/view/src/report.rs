@@ -11,14 +11,15 @@ use verbund_keys::AwsVerifier;
 use verbund_machine::Impact;
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{DirectiveAction, Millis};
-use verbund_operations::audit::exclusion::{Done, Exclusion, Matter, What};
+use verbund_operations::audit::exclusion::{Done, Exclusion, Matter};
 use verbund_operations::audit::listing::Author;
+use verbund_operations::members::checklist::command;
 use verbund_operations::members::directive;
 use verbund_operations::members::exclusion::Unchanged;
 use verbund_operations::workloads::placing;
 use verbund_texts::{groups, listed, local, t};
 
-use crate::{clean_text, directives};
+use crate::{checklist, clean_text, directives};
 
 /// Allows the style in the page, but no scripts and nothing from other places.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
@@ -124,7 +125,10 @@ fn remaining(exclusion: &Exclusion, view: Option<&DirectiveView>) -> Markup {
         section {
             h2 { (t!("report-open")) }
             @if open.is_empty() { p { (t!("report-nothing-open")) } }
-            @else { ul class="open" { @for one in &open { li { (one) } } } }
+            @else {
+                ul class="open" { @for one in &open { li { (one) } } }
+                p { (t!("checklist-next", command = command(exclusion.directive.number))) }
+            }
         }
     }
 }
@@ -179,6 +183,7 @@ fn consequences(exclusion: &Exclusion) -> Markup {
             table class="facts" {
                 @for (label, text) in facts(impact, &exclusion.unchanged).iter().filter(|(_, text)| !text.is_empty()) { (fact(label, text)) }
             }
+            p { (checklist::exposure(&exclusion.excluded)) }
             @if impact.workloads.is_empty() { p { (t!("report-no-workloads")) } }
             @else {
                 table {
@@ -194,7 +199,7 @@ fn consequences(exclusion: &Exclusion) -> Markup {
                                     None => (t!("report-deleted")),
                                     Some(location) => {
                                         (listed(&location.active))
-                                        @if let Some(waiting) = &location.waiting { " (" (placing::waiting(waiting)) ")" }
+                                        @if let Some(waiting) = &location.waiting { " (" (placing::waiting_with(waiting, moved.protection)) ")" }
                                     }
                                 }
                             }
@@ -222,6 +227,7 @@ fn facts(impact: &Impact, unchanged: &Unchanged) -> Vec<(String, String)> {
         (t!("impact-owner-stays"), list(&mut unchanged.owners.iter().map(directives::owner))),
         (t!("report-offerings"), list(&mut impact.offerings.iter().map(ToString::to_string))),
         (t!("report-secrets"), list(&mut impact.secrets.iter().cloned())),
+        (t!("impact-exposed"), directives::exposed(&unchanged.customers)),
         (t!("report-findings"), list(&mut impact.findings.iter().map(ToString::to_string))),
         (t!("report-orphaned"), list(&mut impact.orphaned.iter().map(ToString::to_string))),
     ]
@@ -281,10 +287,6 @@ fn afterwards(exclusion: &Exclusion) -> Markup {
                             td { (task(exclusion, matter)) }
                             @match &matter.done {
                                 None => td colspan="2" { strong { (t!("report-is-open")) } },
-                                Some(done) if done.index == exclusion.head.index => {
-                                    td { (t!("report-at-once")) }
-                                    td class="time" { (local(done.at)) " " (entry(done.index)) }
-                                }
                                 Some(done) => {
                                     td { (by(done)) " " (done.told()) }
                                     td class="time" { (local(done.at)) " " (entry(done.index)) }
@@ -325,29 +327,8 @@ fn checking(exclusion: &Exclusion) -> Markup {
 }
 
 fn task(exclusion: &Exclusion, matter: &Matter) -> String {
-    match &matter.what {
-        What::Secret(workload, name) => {
-            t!("report-task-secret", secret = format!("{workload}.{name}"))
-        }
-        What::Task(_, summary) => summary.clone(),
-        What::Finding(name) => t!("report-task-finding", finding = name.to_string()),
-        What::Orphan(workload) => t!("report-task-orphan", workload = workload.to_string()),
-        What::Change(change, workload) => {
-            t!("report-task-change", change = change.to_string(), workload = workload.to_string())
-        }
-        What::Place(workload) => {
-            let text = t!("report-task-place", workload = workload.to_string());
-            let location =
-                exclusion.locations.iter().find(|location| location.workload == *workload);
-            match location
-                .and_then(|location| location.waiting.as_ref())
-                .filter(|_| matter.done.is_none())
-            {
-                Some(waiting) => format!("{text} ({})", placing::waiting(waiting)),
-                None => text,
-            }
-        }
-    }
+    let item = &matter.item;
+    format!("{} ({})", checklist::title(item, &exclusion.excluded), checklist::owner(item))
 }
 
 /// Returns the site or the organisation that an order is about.

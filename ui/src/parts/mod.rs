@@ -2,6 +2,7 @@
 
 pub mod blocked;
 pub mod capacity;
+pub mod checklist;
 pub mod clusters;
 pub mod coordinators;
 pub mod costs;

@@ -40,6 +40,7 @@ impl ToDo {
         all.add_blocked(ui);
 
         let kinds = [
+            (t!("page-exclusion"), "/directives", &waiting.exclusions),
             (t!("status-admission"), "/admissions", &waiting.sites),
             (t!("status-exception"), "/exceptions", &waiting.exceptions),
             (t!("status-evidence"), "/evidence", &waiting.evidence),

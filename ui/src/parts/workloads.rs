@@ -2,10 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use verbund_model::ClusterName;
-use verbund_model::resource::{Cluster, CopyPhase, CopyRole, PlacedCopy, Placement, Waiting};
+use verbund_machine::planner::Protection;
+use verbund_model::resource::{
+    Cluster, CopyPhase, CopyRole, PlacedCopy, Placement, Waiting, Workload,
+};
 use verbund_model::view::Kind;
+use verbund_model::{ClusterName, SecretName};
 use verbund_operations::workloads::placing;
+use verbund_operations::workloads::secret::lacking;
+use verbund_operations::workloads::secret::outline::{Needs, Source};
 use verbund_texts::{local, t};
 
 use crate::WebUi;
@@ -64,10 +69,15 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         Some(Waiting::Fence { cluster }) => blocked::confirmer(ui, &Me::of(ui), cluster),
         _ => None,
     };
-    let lines = confirmer.iter().map(|confirmer| confirmer.text.as_str().into()).collect();
+    let workload = placement
+        .and_then(|one| ui.live.one_typed::<Workload>(Kind::Workload, one.workload.as_str()));
+    let protection =
+        workload.as_ref().map_or(Protection::Confirmation, |one| Protection::of(&one.spec.mode));
+    let mut lines: Vec<Cell> = confirmer.iter().map(|one| one.text.as_str().into()).collect();
+    lines.extend(workload.iter().flat_map(|workload| unset_secrets(ui, workload)));
     let alert = waiting.map(|waiting| Block::Alert {
         tone: Tone::Warning,
-        title: placing::waiting(waiting),
+        title: placing::waiting_with(waiting, protection),
         lines,
     });
     let confirm = placement
@@ -78,6 +88,18 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         t!("page-runs"),
         alert.into_iter().chain([Block::Table(table)]).chain(confirm).collect(),
     )
+}
+
+/// Returns a link for each secret that keeps a workload from every cluster.
+fn unset_secrets(ui: &WebUi, workload: &Workload) -> Vec<Cell> {
+    let (needs, page) = (Needs::of(workload), path("/workloads", workload.name.as_str()));
+    let is_unset = |name: &&SecretName| {
+        needs.source(name) == Source::Given
+            && ui.live.version(Kind::Secret, &format!("{}.{name}", workload.name)).is_none()
+    };
+    let link =
+        |name| Cell::link(lacking::unset(&workload.name, &needs, name), format!("{page}/secrets"));
+    needs.sealed().filter(is_unset).map(link).collect()
 }
 
 /// Returns the form to confirm that the old copy has stopped, if the next copy waits for that.

@@ -418,6 +418,14 @@ impl Lists for Live {
         Ok(self.mirror_of(kind).every(kind))
     }
 
+    async fn matching(&self, kind: Kind, selector: &str) -> Result<Vec<Arc<Resource>>, Failure> {
+        // No mirror has the history of orders.
+        if kind == Kind::OrderEvent {
+            return self.in_time(self.client.matching(kind, selector)).await;
+        }
+        self.all(kind).await
+    }
+
     async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
         // Lists must work while no site answers. They then lack the checks of manifests.
         Ok(self.with_manifests(name).await.unwrap_or_default())

@@ -389,7 +389,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     two.go(&other).await?;
     two.until("#frame-lead", "another directive is in force").await?;
     two.go("/").await?;
-    two.until("#waiting", "Nothing waits for you").await.map(drop)
+    two.until("#waiting", "open after the exclusion").await.map(drop)
 }
 
 /// On the page of the exclusion, the second coordinator sets a member a task. The member sees it in

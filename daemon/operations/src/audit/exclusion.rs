@@ -5,21 +5,19 @@
 //! and each later state shows what is done. The entry before that state shows who did it. So
 //! everybody who has an export gets the same result.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
 use verbund_audit::{Bad, Options, Report, Said, verify_state};
 use verbund_identity::{Directive, Head, SignatureVerifier, SignedReceipt};
 use verbund_machine::{AuditRecord, Impact, State};
-use verbund_model::resource::{Cause, ChangeKind, CopyRole, Millis, PlacedCopy, Waiting};
-use verbund_model::{
-    Accepted, ClusterName, FindingName, Hash, Outcome, SecretName, TaskName, TicketName,
-    WorkloadName,
-};
+use verbund_model::resource::{CopyRole, Millis, Waiting};
+use verbund_model::{Accepted, ClusterName, Command, Hash, Outcome, WorkloadName, WrittenResource};
 use verbund_texts::{Lang, Localised};
 
 use super::concerned;
 use super::listing::{Author, Recorded};
+use crate::members::checklist::{Checklist, Excluded, Facts, Item};
 use crate::members::exclusion::{Customers, Unchanged};
 
 /// An exclusion, from its directive to the end of the audit log.
@@ -39,7 +37,8 @@ pub struct Exclusion {
     pub head: Head,
     pub impact: Impact,
     pub unchanged: Unchanged,
-    /// Tasks that remained after it.
+    pub excluded: Excluded,
+    /// Every item that its checklist has had.
     pub matters: Vec<Matter>,
     /// Where the workloads that it moved are at the end of the log.
     pub locations: Vec<WorkloadLocation>,
@@ -47,28 +46,12 @@ pub struct Exclusion {
     end: State,
 }
 
-/// A task that remained after an exclusion.
+/// An item that was on the exclusion's checklist.
 pub struct Matter {
-    pub what: What,
+    /// The item as it was last open.
+    pub item: Item,
     /// The entry that completed it; `None` while it is open.
     pub done: Option<Done>,
-}
-
-/// The kind and the subject of a task that remains after an exclusion.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum What {
-    /// The excluded members know the values of a secret.
-    Secret(WorkloadName, SecretName),
-    /// The excluded members know a weakness of a site that stays.
-    Finding(FindingName),
-    /// The workload's own organisation may no longer change it.
-    Orphan(WorkloadName),
-    /// A workload had to move.
-    Place(WorkloadName),
-    /// An emergency change has to be reviewed.
-    Change(TicketName, WorkloadName),
-    /// Coordinators created a task for the exclusion, with this summary.
-    Task(TaskName, String),
 }
 
 /// An entry of the audit log.
@@ -103,7 +86,7 @@ pub fn read(
     verifier: &dyn SignatureVerifier,
     wanted: &dyn Fn(&Directive, &Hash) -> bool,
 ) -> Result<Option<Exclusion>, Bad> {
-    let mut watcher = Watcher { wanted, found: None, last: None };
+    let mut watcher = Watcher { wanted, found: None, last: None, is_due: false };
     let (record, end) =
         verify_state(export, options, verifier, &mut |state, entry| watcher.visit(state, entry))?;
     watcher.look(&end);
@@ -119,7 +102,11 @@ pub fn read(
         unchanged,
         matters,
         head,
-    } = found;
+        excluded: Some(excluded),
+    } = found
+    else {
+        return Ok(None);
+    };
     let locations = impact
         .workloads
         .iter()
@@ -138,6 +125,7 @@ pub fn read(
         head,
         impact,
         unchanged,
+        excluded,
         matters,
         locations,
         end,
@@ -170,6 +158,7 @@ struct ReplayedExclusion {
     unchanged: Unchanged,
     matters: Vec<Matter>,
     head: Option<Head>,
+    excluded: Option<Excluded>,
 }
 
 struct Watcher<'a> {
@@ -177,15 +166,29 @@ struct Watcher<'a> {
     found: Option<ReplayedExclusion>,
     /// The last entry since the directive.
     last: Option<Done>,
+    /// True if that entry may have changed the checklist.
+    is_due: bool,
 }
 
 impl Watcher<'_> {
     fn visit(&mut self, state: &State, record: &AuditRecord) {
-        self.look(state);
+        if self.is_due {
+            self.look(state);
+        }
         if self.found.is_none() {
             self.found = self.order(state, record);
         }
-        if self.found.is_some() {
+        if let Some(found) = &self.found {
+            // Once all is done, only a new task is worth a look before the end of the log.
+            let number = Some(found.directive.number);
+            let is_open = found.matters.iter().any(|matter| matter.done.is_none());
+            let sets_task = || {
+                matches!(Said::of(record), Said::Command(_, command) if matches!(&*command,
+                    Command::Apply { resource: WrittenResource::Task(task) } if task.directive == number))
+            };
+            self.is_due =
+                found.head.is_none() || if is_open { may_end_an_item(record) } else { sets_task() };
+
             let (entry, told) = Recorded::of(state, record);
             self.last = Some(Done { index: entry.index, at: entry.at, author: entry.author, told });
         }
@@ -208,7 +211,7 @@ impl Watcher<'_> {
         let impact = state.impact(&directive.order, record.time);
         let (nodes, sites) =
             (state.nodes().map(|node| &node.value), state.sites().map(|site| &site.value));
-        let customers = Customers::of(&impact.organisations, state.orders().map(|one| &one.value));
+        let customers = Customers::of(&impact, state.orders().map(|one| &one.value));
         let unchanged =
             Unchanged::of(&impact, nodes, sites, state.keys().map(|key| &key.value), customers);
         let coordinators = &state.federation().value.coordinators;
@@ -217,9 +220,8 @@ impl Watcher<'_> {
             signers: signed.signatures.iter().map(|one| Author::of(state, one.key)).collect(),
             needed: (coordinators.threshold, coordinators.keys.len()),
             at: record.time,
-            matters: What::left_by(state, &impact)
-                .map(|what| Matter { what, done: None })
-                .collect(),
+            matters: Vec::new(),
+            excluded: None,
             head: None,
             directive,
             hash,
@@ -228,91 +230,46 @@ impl Watcher<'_> {
         })
     }
 
-    /// Adds new matters, and marks those as done that the last entry has completed.
+    /// Adds the new items of the checklist, and marks those as done that the last entry has
+    /// completed.
     fn look(&mut self, state: &State) {
         let (Some(found), Some(last)) = (&mut self.found, &self.last) else { return };
         found.head.get_or_insert_with(|| state.head());
 
-        for moved in &found.impact.workloads {
-            let Some(change) = What::change_of(state, &moved.workload) else { continue };
-            if found.matters.iter().all(|matter| matter.what != change) {
-                found.matters.push(Matter { what: change, done: None });
-            }
-        }
+        let facts = Facts::of(state);
+        let Some(excluded) = facts.exclusions().iter().find(|one| one.hash == found.hash) else {
+            return;
+        };
+        let items = Checklist::of(&facts, excluded).items;
+        let ids: Vec<String> = items.iter().map(|item| item.id(excluded)).collect();
+        let mut open: BTreeMap<&String, Item> = ids.iter().zip(items).collect();
 
-        for task in state.tasks().map(|task| &task.value) {
-            let what = What::Task(task.name.clone(), task.summary.clone());
-            if task.directive == Some(found.directive.number)
-                && found.matters.iter().all(|matter| matter.what != what)
-            {
-                found.matters.push(Matter { what, done: None });
+        for matter in &mut found.matters {
+            match open.remove(&matter.item.id(excluded)) {
+                Some(item) => *matter = Matter { item, done: None },
+                None => drop(matter.done.get_or_insert_with(|| last.clone())),
             }
         }
-
-        for matter in found.matters.iter_mut().filter(|matter| matter.done.is_none()) {
-            if !matter.what.is_open(state, &found.impact) {
-                matter.done = Some(last.clone());
-            }
-        }
+        let new = ids.iter().filter_map(|id| open.remove(id));
+        found.matters.extend(new.map(|item| Matter { item, done: None }));
+        found.excluded = Some(excluded.clone());
     }
 }
 
-impl What {
-    /// Returns the tasks that remain after an exclusion. `state` is the state before it.
-    fn left_by<'a>(state: &'a State, impact: &'a Impact) -> impl Iterator<Item = Self> + 'a {
-        let known = |secret: &(WorkloadName, SecretName)| {
-            impact.secrets.contains(&format!("{}.{}", secret.0, secret.1))
-        };
-        let secrets = state
-            .secrets()
-            .map(|secret| (secret.value.workload.clone(), secret.value.name.clone()));
-        let places = impact.workloads.iter().map(|moved| Self::Place(moved.workload.clone()));
-        places
-            .chain(secrets.filter(known).map(|(workload, name)| Self::Secret(workload, name)))
-            .chain(impact.findings.iter().cloned().map(Self::Finding))
-            .chain(impact.orphaned.iter().cloned().map(Self::Orphan))
-    }
-
-    /// Returns the emergency change that moved a workload away from the excluded members, until the
-    /// workload moves again.
-    fn change_of(state: &State, workload: &WorkloadName) -> Option<Self> {
-        let placement = &state.placement(workload)?.value;
-        let change =
-            state.change(&placement.change).filter(|_| placement.cause == Cause::Excluded)?;
-        (change.value.kind == ChangeKind::Emergency)
-            .then(|| Self::Change(change.value.name.clone(), workload.clone()))
-    }
-
-    fn is_open(&self, state: &State, impact: &Impact) -> bool {
-        match self {
-            Self::Secret(workload, name) => {
-                let secret = state.secret(&(workload.clone(), name.clone()));
-                secret.is_some_and(|secret| !secret.value.exposed.is_disjoint(&impact.sites))
-            }
-            Self::Finding(name) => state.finding(name).is_some(),
-            Self::Orphan(name) => {
-                let workload = state.workload(name).map(|workload| &workload.value);
-                workload.is_some_and(|one| {
-                    !one.deleting && impact.organisations.contains(&one.organisation)
-                })
-            }
-            Self::Place(name) => state.placement(name).is_some_and(|placement| {
-                // Workloads of later batches have not moved yet.
-                let is_there = |copy: &PlacedCopy| {
-                    let cluster = state.cluster(&copy.cluster);
-                    cluster.is_some_and(|cluster| impact.sites.contains(&cluster.value.site))
-                };
-                let mut active =
-                    placement.value.copies.iter().filter(|copy| copy.role == CopyRole::Active);
-                placement.value.waiting.is_some() || active.any(is_there)
-            }),
-            // A task that was deleted or given another summary is no longer open.
-            Self::Task(name, summary) => state
-                .task(name)
-                .is_some_and(|task| task.value.done.is_none() && task.value.summary == *summary),
-            Self::Change(name, _) => state.change(name).is_some_and(|change| !change.value.closed),
-        }
-    }
+/// Returns false for the frequent entries that end no item. Computing a checklist reads most of the
+/// state, which is too slow for each entry of a long log.
+fn may_end_an_item(record: &AuditRecord) -> bool {
+    let Said::Command(_, command) = Said::of(record) else { return false };
+    !matches!(
+        *command,
+        Command::OpenSession {}
+            | Command::Observe { .. }
+            | Command::UpdateObservation(_)
+            | Command::ConfirmObservations { .. }
+            | Command::ReportCopies { .. }
+            | Command::ReportDatabase { .. }
+            | Command::ReportStored(_)
+    )
 }
 
 impl WorkloadLocation {

@@ -12,7 +12,7 @@ use verbund_model::resource::{Der, Federation, SignedDirective};
 use verbund_model::{KeyId, SiteName};
 use verbund_texts::t;
 
-pub use self::remains::{Customers, StillKnown, Unchanged};
+pub use self::remains::{Customers, Unchanged};
 use super::directive::outlook::Outlook;
 use super::directive::proposed::Audience;
 use super::directive::sealed::Readers;

@@ -7,6 +7,7 @@ use verbund_api::Status;
 use verbund_api::silence::Silence;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
+use verbund_machine::planner::Protection;
 use verbund_model::resource::{
     Cluster, CopyRole, Evidence, EvidenceReview, EvidenceSubject, Millis, Placement, Waiting,
 };
@@ -53,6 +54,11 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     let mut all = awaited(&open.incidents);
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
+    let is_gone = |cluster: &ClusterName| {
+        matches!(silences.of_cluster(cluster), Some(Silence::Lost { .. }))
+            || open.clusters.iter().all(|member| member.name != *cluster)
+    };
+    all.extend(super::explained::take(lists, &mut open.placements, is_gone).await?);
     all.extend(of(&open.placements, &open.clusters, &silences));
     all.extend(super::outages::issues(lists, &former, status.now).await);
     all.extend(super::pod_security::issues(&open.placements));
@@ -299,6 +305,7 @@ fn waits(
         && let Some(copy) = placement.copies.iter().find(|copy| copy.cluster == *cluster)
     {
         let command = confirmation(&placement.workload, cluster, copy.epoch);
+        let waiting = placing::waiting_with(waits, Protection::Confirmation);
         StatusIssue::error(if is_lost(cluster) {
             t!("status-placing-lost", workload = workload, waiting = waiting, command = command)
         } else {

@@ -36,6 +36,8 @@ pub struct Waiting {
     /// Evidence that replaces rejected evidence.
     pub evidence: Vec<Waits>,
     pub tasks: Vec<Waits>,
+    /// Exclusions whose checklist has open items. The names are those of the directives.
+    pub exclusions: Vec<Waits>,
     /// The work of a provider, one entry for each kind of work.
     pub orders: Vec<(Due, Waits)>,
     /// The key for orders must be shared again.
@@ -80,6 +82,7 @@ impl Waiting {
             exceptions: exceptions(lists, &federation).await.unwrap_or_default(),
             evidence: evidence(lists, decides).await.unwrap_or_default(),
             tasks: crate::members::task::open(lists, decides).await.unwrap_or_default(),
+            exclusions: crate::members::checklist::waiting(lists).await.unwrap_or_default(),
             orders: crate::services::order::waiting(lists).await.unwrap_or_default(),
             order_key: crate::services::order::key::waiting(lists).await.unwrap_or_default(),
             upgrade: None,
@@ -94,7 +97,8 @@ impl Waiting {
             .chain(&self.proposals)
             .chain(&self.exceptions)
             .chain(&self.evidence)
-            .chain(&self.tasks);
+            .chain(&self.tasks)
+            .chain(&self.exclusions);
         all.filter(|one| one.mine).count() + self.orders.len() + self.order_key.iter().len()
     }
 }

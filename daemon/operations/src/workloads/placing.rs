@@ -2,12 +2,13 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
-use verbund_model::WorkloadName;
+use verbund_machine::planner::Protection;
 use verbund_model::local::Weekday;
 use verbund_model::resource::{
     CopyPhase, CopyRole, Freeze, Maintenance, PlacedCopy, Placement, Waiting, Window, Workload,
 };
 use verbund_model::view::Kind;
+use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::t;
 
 use crate::workloads::silence;
@@ -116,6 +117,25 @@ pub fn waiting(waiting: &Waiting) -> String {
         Waiting::Window => t!("waiting-window"),
         Waiting::Return { until } => t!("waiting-return", until = verbund_texts::local(*until)),
     }
+}
+
+/// Like [`waiting`], and says whether an old copy needs a confirmation.
+#[must_use]
+pub fn waiting_with(waits: &Waiting, protection: Protection) -> String {
+    match (waits, awaited_lease(waits, protection)) {
+        (_, Some(cluster)) => t!("waiting-lease", cluster = cluster.as_str()),
+        (Waiting::Fence { cluster }, None) => {
+            t!("waiting-confirmation", cluster = cluster.as_str())
+        }
+        _ => waiting(waits),
+    }
+}
+
+/// Returns the cluster of the old copy, if the end of its lease is enough for the next one.
+#[must_use]
+pub fn awaited_lease(waits: &Waiting, protection: Protection) -> Option<&ClusterName> {
+    let Waiting::Fence { cluster } = waits else { return None };
+    matches!(protection, Protection::Data | Protection::Time).then_some(cluster)
 }
 
 /// Describes when something may be moved as planned, with a row for each window and each freeze.

@@ -50,7 +50,11 @@ const GENERATED: &str = "generated-";
 
 /// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
 pub fn holds_only_secrets(name: &SecretName) -> bool {
-    name.as_str() == FIXED || fixed::is_part(name) || name.as_str().starts_with(GENERATED)
+    name.as_str() == FIXED || fixed::is_part(name) || holds_generated_values(name)
+}
+
+pub(super) fn holds_generated_values(name: &SecretName) -> bool {
+    name.as_str().starts_with(GENERATED)
 }
 
 /// A secret in the state, with its version.

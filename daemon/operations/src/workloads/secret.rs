@@ -2,7 +2,9 @@
 //! this process. [`setting`] has the rules by which a person sets one.
 
 pub(crate) mod among;
+pub mod lacking;
 pub mod manifests;
+pub mod outline;
 pub mod recipients;
 pub mod setting;
 pub mod values;

@@ -29,6 +29,7 @@ pub use self::facts::{Details, Facts, LastDrill, Outline};
 pub use self::name_servers::{NameReplies, ask_name_servers};
 pub use self::planned::planned_gaps;
 use crate::workloads::database::Successor;
+use crate::workloads::secret::lacking;
 use crate::workloads::{database, silence, volumes, why};
 
 /// A standby that has been starting for longer than this has a lasting gap.
@@ -173,6 +174,11 @@ impl Assessment<'_> {
             t!("standby-missing", workload = workload.to_string())
         });
         let report = details.and_then(|details| details.report.clone().ok());
+        if let Some(report) = report.clone().filter(|report| lacking::summary(report).is_some()) {
+            self.add(Subject::Standby, State::Gap, move || {
+                lacking::summary(&report).unwrap_or_default()
+            });
+        }
         if let Some(report) = report.filter(|report| database::missing_operator(report).is_some()) {
             self.add(Subject::Standby, State::Gap, move || {
                 database::missing_operator(&report).unwrap_or_default()

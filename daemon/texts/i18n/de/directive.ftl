@@ -80,7 +80,6 @@ directive-not-taken = { $site } hat die Anordnung nicht angenommen: { $reason }
 directive-nowhere = die Anordnung wurde nicht eingereicht: der Kontext kennt keinen solchen Standort. Seine Standorte zeigt: verbund context show
 directive-enforced = { $site } setzt die Anordnung nach { $ms } ms durch (auf dem Knoten: { $took } ms, { $lines } Verbindungen getrennt)
 directive-recorded = nach { $ms } ms steht die Anordnung im Log
-directive-to-do = Noch zu tun: jedes Geheimnis ersetzen, das die ausgeschlossenen Mitglieder öffnen konnten; „verbund get secrets --to-rotate“ listet sie auf. Prüfen, welche Befunde sie kennen: „verbund get findings“. Die Systeme, die sie noch betreiben, abschalten lassen, wo es geht.
 directive-to-do-workloads = Noch zu tun: prüfen, dass alte Kopien dieser Fachverfahren bei den Ausgeschlossenen gestoppt sind: { $workloads }. Ihre Fencing-Stufe liegt unter „data“, darum hält sonst nichts eine alte Kopie von ihren Daten fern.
 impact-quorum-kept = bleibt: { $left } von { $now } stimmberechtigten Knoten sind übrig, { $needed } sind nötig
 impact-quorum-lost = VERLOREN: { $left } von { $now } stimmberechtigten Knoten sind übrig, { $needed } sind nötig
@@ -95,15 +94,12 @@ impact-no-standby = verliert seinen Standby; kein anderer Cluster passt
 impact-without-standby = { $clusters }, ohne Standby
 impact-secrets = Zu ersetzende Geheimnisse
 impact-findings = Befunde, die sie kennen
-directive-to-do-secrets = Noch zu tun: Die Ausgeschlossenen kennen diese Geheimnisse, darum müssen ihre Eigentümer sie ersetzen: { $secrets }. Welche noch fehlen, zeigt: verbund get secrets --to-rotate
-directive-to-do-findings = Noch zu tun: Die Ausgeschlossenen kennen die Einzelheiten dieser Befunde, darum sie zuerst beheben: { $findings }.
 impact-quorum-after = { $count ->
     [one] Danach stimmt nur { $sites } ab, weil die Zahl der Stimmen ungerade bleibt. Fällt { $sites } aus, sind keine Änderungen möglich, und seine Fachverfahren stehen, bis { $sites } zurück ist
    *[other] Danach stimmen diese Standorte ab: { $sites }
 }
 directive-everybody-reads = Sobald Sie unterschreiben, kann jedes Mitglied den Vorschlag im Log lesen, auch das auszuschließende.
 directive-compare = Am Telefon vergleichen, ob beide dieselbe Anordnung unterschreiben: Die Zeile HASH beginnt mit { $hash }
-directive-to-do-off = Noch zu tun: Die Systeme, die die Ausgeschlossenen noch betreiben, abschalten lassen, wo es geht.
 directive-owner-stays = Die Organisation { $organisation } bleibt Mitglied, und ihre Benutzer behalten Schlüssel und Rollen. Auch sie ausschließen: verbund exclude org { $organisation } --reason TEXT
 impact-owner-stays = Bleibt Mitglied
 impact-owner = { $organisation }; diese Benutzer von { $organisation } behalten Schlüssel und Rollen: { $people }
@@ -229,7 +225,6 @@ page-still-down = Diese Fachverfahren laufen noch nirgends:
 page-file-only = Keine Spur im Log hinterlassen. Ich sende die Datei selbst an die anderen Koordinatoren.
 page-exclude-other = Mitglied oder Grund ändern
 page-owner-stays = Die Organisation { $organisation } bleibt Mitglied, und ihre Benutzer behalten Schlüssel und Rollen
-page-left-to-do = Noch nicht erledigt:
 page-report-file = Ausschluss-{ $who }
 page-prepared-by = Vorbereitet von
 page-reached-at = Kontakt
@@ -245,4 +240,3 @@ page-is-excluded = { $who } ist ausgeschlossen
 page-withdrawn = Ihre Unterschrift ist zurückgezogen. Niemand ist ausgeschlossen
 impact-customers = Kunden
 impact-orders = Bestellungen von { $customers }: ohne Anbieter laufen weiter: { $running }; es scheitern: { $failing }
-directive-to-do-customers = Die Kunden informieren. Der Anbieter kennt ihre Zugangsdaten, bis ein neuer Betreiber sie ersetzt ({ $orders })

@@ -16,13 +16,12 @@ secret-excluded = ausgeschlossen
 secret-other-key = nein: der Standort hat einen neuen Versiegelungsschlüssel
 secret-none-to-rotate = Kein Geheimnis ist einem ausgeschlossenen Standort oder einer ausgeschlossenen Organisation bekannt.
 secret-to-rotate = { $count ->
-    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Ihm mit „verbund secret set“ neue Werte geben.
-   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Ihnen mit „verbund secret set“ neue Werte geben.
+    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Geben Sie ihm neue Werte, meist mit „verbund secret set“. „verbund describe exclusion“ nennt den ganzen Befehl.
+   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Geben Sie ihnen neue Werte, meist mit „verbund secret set“. „verbund describe exclusion“ nennt für jedes den Befehl.
 }
 secret-owner-excluded = Eigentümer ausgeschlossen
 secret-former-owner = früherer Eigentümer
 secret-orphaned = Die Organisation, der diese Fachverfahren gehören, ist kein Mitglied mehr, und niemand sonst kann ihre Geheimnisse ändern: { $workloads }. Koordinatoren können ein Fachverfahren einer anderen Organisation übergeben, die dann seine Geheimnisse ersetzt (verbund update workload NAME --org ORGANISATION). Sie können es auch mit seinen Geheimnissen löschen (verbund delete workload NAME)
-secret-rotate-this = Ausgeschlossene Standorte kennen dieses Geheimnis. Neue Werte bekommt es mit: { $command }
 secret-recipients = Nur diese Standorte können das Geheimnis öffnen. Ihre Versiegelungsschlüssel mit denen vergleichen, die die Standorte nennen („verbund describe site STANDORT“):
 secret-question = { $count ->
     [one] Für diesen Standort versiegeln?

@@ -80,7 +80,6 @@ directive-not-taken = { $site } did not accept the directive: { $reason }
 directive-nowhere = the directive was not submitted: the context has no such site. To see its sites, run: verbund context show
 directive-enforced = { $site } enforces the directive after { $ms } ms (on the node: { $took } ms, { $lines } connections closed)
 directive-recorded = the log contains the directive after { $ms } ms
-directive-to-do = Still to do: replace every secret that the excluded members could open; "verbund get secrets --to-rotate" lists them. Check which findings they know: "verbund get findings". Have the systems that they still run switched off, where possible.
 directive-to-do-workloads = Still to do: check that old copies of these workloads have stopped at the excluded members: { $workloads }. Their fencing level is below "data", so nothing else keeps an old copy from its data.
 impact-quorum-kept = kept: { $left } of { $now } voters remain, { $needed } are needed
 impact-quorum-lost = LOST: { $left } of { $now } voters remain, { $needed } are needed
@@ -95,15 +94,12 @@ impact-no-standby = loses its standby; no other cluster fits
 impact-without-standby = { $clusters }, without a standby
 impact-secrets = Secrets to replace
 impact-findings = Findings that they know
-directive-to-do-secrets = Still to do: the excluded members know these secrets, so their owners must replace them: { $secrets }. To see which are left, run: verbund get secrets --to-rotate
-directive-to-do-findings = Still to do: the excluded members know the details of these findings, so fix them first: { $findings }.
 impact-quorum-after = { $count ->
     [one] Afterwards only { $sites } votes, because the number of votes stays odd. If { $sites } is lost, no changes are possible, and its workloads stay down until { $sites } is back
    *[other] Afterwards these sites vote: { $sites }
 }
 directive-everybody-reads = Once you sign, every member can read the proposal in the log, including the member to be excluded.
 directive-compare = To check by telephone that you both sign the same directive, compare the line HASH. It begins with { $hash }
-directive-to-do-off = Still to do: have the systems that the excluded members still run switched off, where possible.
 directive-owner-stays = The organisation { $organisation } stays a member, and its users keep their keys and roles. To exclude it too, run: verbund exclude org { $organisation } --reason TEXT
 impact-owner-stays = Stays a member
 impact-owner = { $organisation }; these users of { $organisation } keep their keys and roles: { $people }
@@ -229,7 +225,6 @@ page-still-down = These workloads do not run anywhere yet:
 page-file-only = Leave no trace in the log. I will send the file to the other coordinators myself.
 page-exclude-other = Change the member or the reason
 page-owner-stays = The organisation { $organisation } stays a member, and its users keep their keys and roles
-page-left-to-do = Not done yet:
 page-report-file = exclusion-{ $who }
 page-prepared-by = Prepared by
 page-reached-at = Contact
@@ -245,4 +240,3 @@ page-is-excluded = { $who } is excluded
 page-withdrawn = Your signature was withdrawn. Nobody is excluded
 impact-customers = Customers
 impact-orders = orders of { $customers }: { $running } continue without a provider, { $failing } fail
-directive-to-do-customers = Inform the customers. The provider knows their access data until a new operator replaces it ({ $orders })

@@ -16,13 +16,12 @@ secret-excluded = excluded
 secret-other-key = no: the site has a new sealing key
 secret-none-to-rotate = No secret is known to an excluded site or organisation.
 secret-to-rotate = { $count ->
-    [one] An excluded site knows one secret. Give it new values with "verbund secret set".
-   *[other] Excluded sites know { $count } secrets. Give them new values with "verbund secret set".
+    [one] An excluded site knows one secret. Give it new values, usually with "verbund secret set". "verbund describe exclusion" names the whole command.
+   *[other] Excluded sites know { $count } secrets. Give them new values, usually with "verbund secret set". "verbund describe exclusion" names the command for each.
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
-secret-rotate-this = Excluded sites know this secret. To give it new values, run: { $command }
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):
 secret-question = { $count ->
     [one] Seal it for this site?

@@ -19,7 +19,7 @@ use verbund_operations::members::admission::{self, Approval, Found, Proof, waiti
 use verbund_operations::members::fingerprint::{Fingerprint, LEAST_DIGITS, of_request, of_site};
 use verbund_operations::members::member::Member;
 use verbund_operations::members::proposal::{self, still_waiting};
-use verbund_operations::members::{site, suspension};
+use verbund_operations::members::{readmission, site, suspension};
 use verbund_operations::resource;
 use verbund_operations::workloads::cluster::location;
 use verbund_operations::workloads::placing;
@@ -78,6 +78,9 @@ pub async fn approve_site(app: &App, args: ApproveSite) -> Result<Exit, Failure>
     let request = request_of(&client, &site, hash.as_ref()).await?;
     admission::check(&request, fingerprint.as_deref())?;
     say(&applicant(&client, &request).await?);
+    for warning in readmission::warnings(&*client, &request.request).await? {
+        crate::output::warn(&warning.text());
+    }
 
     let proof = match code {
         Some(code) => Proof::Code(code),

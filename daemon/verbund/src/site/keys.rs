@@ -4,6 +4,7 @@
 mod backup;
 mod certificates;
 mod probe;
+mod replace;
 mod root;
 mod rotate;
 mod sealing;
@@ -70,6 +71,7 @@ pub enum KeysCommand {
         #[arg(value_name = "URI")]
         token: TokenUri,
     },
+    Replace(replace::KeysReplace),
     BackupCheck(BackupCheck),
     Issued(SiteDirectory),
     Revoke(KeysRevoke),
@@ -112,6 +114,7 @@ pub async fn run(app: &App, command: KeysCommand) -> Result<Exit, Failure> {
         KeysCommand::List { directory, .. } => list(app, &directory),
         KeysCommand::Show { file } => show(app, &file),
         KeysCommand::Probe { token } => probe::run(app, &token),
+        KeysCommand::Replace(args) => replace::run(app, args).await,
         KeysCommand::BackupCheck(check) => backup::run(app, check),
         KeysCommand::Issued(site) => certificates::issued(app, &site),
         KeysCommand::Revoke(revoke) => certificates::revoke(app, &revoke),

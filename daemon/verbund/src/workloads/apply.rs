@@ -23,6 +23,7 @@ use verbund_operations::workloads::apply::{
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::prune;
 use verbund_operations::workloads::rollout::{self, Pace, Step};
+use verbund_operations::workloads::secret::lacking;
 use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_texts::t;
 use verbund_view::{Table, clean_line};
@@ -274,8 +275,11 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
             && applied.contains(&one.workload)
     };
     for one in placements.iter().filter(is_unplaced) {
+        let advice = lacking::of_workload(client, &one.workload).await;
+        advice.iter().for_each(|line| say(line));
         let workload = one.workload.to_string();
         match one.copies.iter().filter(|copy| copy.role == CopyRole::Active).count() {
+            0 if !advice.is_empty() => {}
             0 => say(&t!("apply-nowhere", workload = workload)),
             count => say(&t!("status-placing-partly", workload = workload, count = count)),
         }

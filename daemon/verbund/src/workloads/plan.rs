@@ -18,6 +18,7 @@ use verbund_model::resource::Waiting;
 use verbund_model::view::Kind;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::plan::{Changed, Planned, lines, plan_one};
+use verbund_operations::workloads::secret::lacking;
 use verbund_operations::workloads::{placing, prune};
 use verbund_texts::t;
 use verbund_view::placements::difference;
@@ -191,6 +192,9 @@ fn screen(one: &Planned, paint: Paint) -> String {
 
     if let Some(waiting) = placing::planned_waiting(&dry.plan.placement) {
         text += &format!("  {}\n", paint.paint(Tone::Bad, &waiting));
+    }
+    if let Some(lacking) = lacking::summary(&dry.plan.report) {
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &lacking));
     }
     if dry.plan.report.lacks.contains(&Lack::Standby) {
         text += &format!("  {}\n", paint.paint(Tone::Warning, &t!("plan-no-standby")));

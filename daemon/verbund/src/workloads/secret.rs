@@ -10,15 +10,20 @@ use clap::Subcommand;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::{Data, SealedSecret};
+use verbund_model::catalogue::Order;
+use verbund_model::resource::SealedSecret;
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, SiteName, WorkloadName};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::members::checklist::access::renewal;
 use verbund_operations::members::former::Former;
 use verbund_operations::resource::none;
 use verbund_operations::workloads::files::{copied_secret, explain_copies};
+use verbund_operations::workloads::secret::outline::{Needs, Source};
 use verbund_operations::workloads::secret::{delete, sites};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
+use verbund_view::checklist::copy_replacement;
 use verbund_view::secrets::fingerprint;
 
 use self::seal::{SecretReseal, SecretSet};
@@ -169,13 +174,44 @@ async fn list(
     } else {
         print(&table(&rows).render())?;
         explain_copies(rows.iter().map(|row| &row.secret)).iter().for_each(|text| say(text));
-        to_do(&rows).iter().for_each(|text| say(text));
+        advise(client, &rows).await?;
     }
     Ok(if to_rotate && rows.iter().any(Exposure::is_known) { Exit::CheckFailed } else { Exit::Ok })
 }
 
-/// Returns advice about the secrets that excluded members know.
-fn to_do(rows: &[Exposure]) -> Vec<String> {
+/// Prints how to replace the secrets that excluded members know.
+async fn advise(client: &Client, rows: &[Exposure]) -> Result<(), Failure> {
+    let (mut orders, mut workloads) = (Vec::new(), Vec::new());
+    if rows.iter().any(Exposure::is_known) {
+        let serves = |order: &Order| order.has_workload && order.serves(verbund_client::now());
+        orders = client.selected(Kind::Order, "status.state!=closed", serves).await?;
+        workloads = client.parts(Kind::Workload, &Needs::FIELDS).await?;
+    }
+    let is_given = |secret: &SealedSecret| {
+        let workload = workloads.iter().find(|one| one.metadata.name == secret.workload.as_str());
+        let needs = workload.and_then(|one| Needs::parse(one).ok());
+        needs.is_some_and(|needs| needs.source(&secret.name) == Source::Given)
+    };
+
+    let (mut others, mut renewals) = (Vec::new(), BTreeSet::new());
+    for row in rows.iter().filter(|row| row.is_known()) {
+        let order = orders.iter().find(|order| order.name == row.secret.workload);
+        match order.filter(|_| !row.orphaned && is_given(&row.secret)) {
+            Some(order) => drop(renewals.insert(t!(
+                "secret-rotate-order",
+                order = order.name.as_str(),
+                customer = order.customer.as_str(),
+                command = renewal(order)
+            ))),
+            None => others.push(row),
+        }
+    }
+    to_do(&others).iter().chain(&renewals).for_each(|text| say(text));
+    Ok(())
+}
+
+/// Returns advice about secrets that do not belong to an order.
+fn to_do(rows: &[&Exposure]) -> Vec<String> {
     let known = rows.iter().filter(|exposure| exposure.is_known() && !exposure.orphaned);
     let copies: Vec<String> = known.clone().filter_map(|one| rotate_copy(&one.secret)).collect();
     let count = known.count() - copies.len();
@@ -192,14 +228,7 @@ fn to_do(rows: &[Exposure]) -> Vec<String> {
 
 /// Returns how to replace a secret that an agent has sealed. Returns `None` for other secrets.
 fn rotate_copy(secret: &SealedSecret) -> Option<String> {
-    let workload = secret.workload.as_str();
-    Some(match copied_secret(secret)?.as_str() {
-        Data::FILES_KEY => t!("secret-rotate-key", workload = workload),
-        id if id.starts_with(Data::CONFIG_MAP) => {
-            t!("secret-rotate-config-map", workload = workload, name = Data::object_of(id).1)
-        }
-        name => t!("secret-rotate-copy", workload = workload, secret = name),
-    })
+    Some(copy_replacement(secret.workload.as_str(), &copied_secret(secret)?))
 }
 
 fn table(rows: &[Exposure]) -> Table {
@@ -274,14 +303,7 @@ async fn show(
     print(&text)?;
 
     explain_copies([secret]).iter().for_each(|text| say(text));
-    if exposure.orphaned || copied_secret(secret).is_some() {
-        to_do(&[exposure]).iter().for_each(|text| say(text));
-    } else if exposure.is_known() {
-        say(&t!(
-            "secret-rotate-this",
-            command = format!("verbund secret set {name} --workload {workload}")
-        ));
-    }
+    advise(client, &[exposure]).await?;
     Ok(Exit::Ok)
 }
 
@@ -322,12 +344,12 @@ mod tests {
             "{}",
             taken.shown()
         );
-        assert_eq!(to_do(&[taken]), [t!("secret-to-rotate", count = 1_usize)]);
+        assert_eq!(to_do(&[&taken]), [t!("secret-to-rotate", count = 1_usize)]);
 
         assert_eq!([own.is_known(), orphan.is_known(), safe.is_known()], [true, true, false]);
         assert_eq!(own.shown(), "ost");
         assert_eq!(orphan.shown(), t!("secret-owner-excluded"));
-        let texts = to_do(&[own, orphan, safe]);
+        let texts = to_do(&[&own, &orphan, &safe]);
         assert_eq!(texts[0], t!("secret-to-rotate", count = 1_usize));
         assert!(
             texts[1].contains("kfz") && texts[1].contains("verbund delete workload"),

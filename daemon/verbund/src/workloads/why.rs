@@ -11,6 +11,7 @@ use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::resource;
+use verbund_operations::workloads::secret::lacking;
 use verbund_operations::workloads::why::failed;
 use verbund_operations::workloads::{database, placing, volumes};
 use verbund_texts::{both, t};
@@ -40,7 +41,11 @@ pub async fn run(app: &App, why: Why) -> Result<Exit, Failure> {
     let workload = placing::workload(&client, &why.workload).await?;
     let volumes = claims::staying(&workload.spec);
     let value = json!({ "index": read.index, "report": report, "reasons": reasons(&report), "volumesThatStay": volumes });
-    app.output.value(&value, || screen(&report, app.output.paint()) + &volumes::note(&workload))?;
+    let advice = lacking::advice(&*client, &report).await;
+    let advice: Vec<String> = advice.iter().map(|line| format!("\n{line}\n")).collect();
+    app.output.value(&value, || {
+        screen(&report, app.output.paint()) + &advice.concat() + &volumes::note(&workload)
+    })?;
     let somewhere = report.clusters.iter().any(|one| one.fits() || one.holds.is_some());
     Ok(if somewhere { Exit::Ok } else { Exit::NotPlaceable })
 }

@@ -9,6 +9,8 @@ use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, read_all, say};
+use verbund_machine::planner::Protection;
+use verbund_model::resource::Waiting;
 use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{ClusterName, OrgName, WorkloadName};
@@ -21,6 +23,7 @@ use verbund_operations::resource::none;
 use verbund_operations::workloads::data::everywhere;
 use verbund_operations::workloads::kept::{self, LocalClaims};
 use verbund_operations::workloads::progress::Goal;
+use verbund_operations::workloads::secret::lacking;
 use verbund_operations::workloads::silence::Silences;
 use verbund_operations::workloads::unconfirmed::{Unconfirmed, unconfirmed};
 use verbund_operations::workloads::{apply, placing, ticket, volumes};
@@ -250,12 +253,18 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         reported.iter().filter_map(|row| LocalClaims::of(row, placement.as_ref()?, failover));
     let local: String = local.map(|claims| claims.text() + "\n").collect();
 
+    let mut advice = String::new();
+    if placement.as_ref().is_some_and(|one| one.waiting == Some(Waiting::NotPlaceable)) {
+        advice.extend(lacking::of_workload(client, name).await.into_iter().map(|line| line + "\n"));
+    }
+
     let value = json!({
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
         "data": found.as_ref().ok(), "lastOutage": outages.first(),
     });
     let text =
         screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
+            + &advice
             + &data::screen(name, &found, &reported)
             + &local
             + &outages.first().map(last_outage).unwrap_or_default();
@@ -301,7 +310,8 @@ fn screen(
     if let Some(placement) = placement {
         text += &format!("\n{}", copies(placement, silences).render());
         if let Some(waiting) = &placement.waiting {
-            text += &format!("{}\n", placing::waiting(waiting));
+            let protection = Protection::of(&workload.spec.mode);
+            text += &format!("{}\n", placing::waiting_with(waiting, protection));
         }
     }
 

@@ -89,11 +89,18 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     assert_eq!(get(&scene, "secrets fach.db-sites-ca"), created);
     scene.run("anna", &format!("plan -f {file}")).expect(0);
 
+    scene.run("anna", "secret set other --workload fach --new-ca --yes").expect(2);
+    scene.run("anna", "secret set db-sites-ca --workload fach --new-ca --yes").expect(0);
+    scene.run("anna", &format!("apply -f {file}")).expect(0);
+    let renewed = get(&scene, "secrets fach.db-sites-ca");
+    assert_eq!(renewed["status"]["valuesSince"], 2);
+    assert!(["keys", "delegated"].iter().all(|at| renewed["spec"][at] == created["spec"][at]));
+
     let own = with_database(&[own_authority(&scene)]);
     for spec in [&own, &own, &with_database(&[])] {
         scene.apply("anna", "Workload", "fach", spec).expect(0);
         let sealed = &get(&scene, "secrets fach.db-sites-ca")["spec"];
-        assert_eq!((&sealed["revision"], &sealed["delegated"]), (&json!(2), &json!(false)));
+        assert_eq!((&sealed["revision"], &sealed["delegated"]), (&json!(3), &json!(false)));
         assert!(!get(&scene, "workloads fach").to_string().contains("ca.key"));
     }
 }

@@ -8,6 +8,7 @@ mod census;
 mod certificates;
 mod chart;
 mod checking;
+mod checklist;
 mod command_line;
 mod coordinators;
 mod crypto;

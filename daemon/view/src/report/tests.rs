@@ -93,14 +93,13 @@ fn report_lists_actions_and_open_tasks() {
     held("3 Verbindungen getrennt");
     assert!(!page.contains("4 Verbindungen getrennt"), "the forged receipt does not count: {page}");
     held(&format!("--federation {} --at-least {}", done.record.federation, done.record.head.index));
-    assert_eq!(
-        within(Lang::De, || open(&done, Some(&view(&done)))),
-        ["Die Quittung von sued (Knoten 0.2) fehlt noch."]
-    );
+    let left = within(Lang::De, || open(&done, Some(&view(&done))));
+    assert_eq!(left[0], "Die Quittung von sued (Knoten 0.2) fehlt noch.");
+    assert!(left.iter().all(|text| !text.contains("Befund")), "{left:?}");
 
     let still = exclusion("Schlüssel kopiert", false);
     let left = within(Lang::En, || open(&still, None));
-    assert_eq!(left, ["Fix the finding offen, because the excluded know its details"]);
+    assert!(left.contains(&"Fix the finding offen (dataport)".to_owned()), "{left:?}");
     let page = within(Lang::En, || html(&still, None));
     assert!(page.contains("no site was asked") && page.contains("<strong>open</strong>"), "{page}");
 }

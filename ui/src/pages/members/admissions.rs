@@ -5,6 +5,7 @@ use verbund_client::from_resource;
 use verbund_model::resource::Admission;
 use verbund_model::view::Kind;
 use verbund_operations::members::admission::{self, Proof};
+use verbund_operations::members::readmission;
 use verbund_texts::t;
 use verbund_view::sites;
 
@@ -16,7 +17,7 @@ use crate::server::input::Input;
 
 /// Shows the request of a site to join. To approve it, the user enters a code that the site's
 /// operator reads out.
-pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
+pub async fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     let (Some(resource), Ok(federation)) =
         (ui.live.one(Kind::Admission, hash), coordinators::federation(ui))
     else {
@@ -39,7 +40,11 @@ pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
 
     let mut sections =
         vec![section("who", t!("page-who"), vec![facts(about), invited(ui, &admission)])];
+    let mut lead = vec![state];
     if admission.admitted.is_none() && admission.refused.is_none() {
+        let warnings = readmission::warnings(&ui.live, &admission.request).await?;
+        lead.extend(warnings.iter().map(|warning| Block::alert(Tone::Warning, warning.text())));
+
         let read_out = Field::Line {
             name: "code",
             label: t!("page-read-out"),
@@ -81,12 +86,7 @@ pub fn page(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     // that they see here.
     let keys = Block::Details(t!("page-show-keys"), vec![facts(keys)]);
     sections.push(section("keys", t!("page-keys"), vec![keys]));
-    Ok(Some(Page {
-        title: t!("page-admission", site = name),
-        lead: vec![state],
-        sections,
-        ..Page::default()
-    }))
+    Ok(Some(Page { title: t!("page-admission", site = name), lead, sections, ..Page::default() }))
 }
 
 /// Shows who invited the site and who has approved it, so that the user can ask them.

@@ -23,9 +23,7 @@ use verbund_operations::members::directive::proposed::propose_once;
 use verbund_operations::members::directive::sealed::Readers;
 use verbund_operations::members::directive::signing::{self, Obstacle, Preview, Received};
 use verbund_operations::members::directive::{self, submit};
-use verbund_operations::members::exclusion::{
-    self, Customers, Delivery, Request, Sharing, StillKnown,
-};
+use verbund_operations::members::exclusion::{self, Delivery, Request, Sharing};
 use verbund_operations::members::member::Member;
 use verbund_operations::status::{Waiting, issues_of_placings};
 use verbund_texts::{local, t};
@@ -36,7 +34,9 @@ use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone
 use crate::pages::Done;
 use crate::pages::members::hand_over;
 use crate::parts::exclusion::consequences;
-use crate::parts::{coordinators, decides, facts, heading, listing, path, section, status, tasks};
+use crate::parts::{
+    checklist, coordinators, decides, facts, heading, listing, path, section, status, tasks,
+};
 use crate::server::input::Input;
 
 /// The field with which the user agrees that the site to be excluded is asked.
@@ -419,11 +419,21 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         Some(last) => issues_of_placings(&ui.live, &last.status).await,
         None => Vec::new(),
     };
-    let (down, open): (Vec<_>, Vec<_>) =
-        issues.into_iter().partition(verbund_operations::status::StatusIssue::is_error);
-    let down: Vec<Cell> = down.iter().map(status::line).collect();
-    let mut to_do: Vec<Block> =
-        left_to_do(ui, &directive.order, open.iter().map(status::line)).await;
+    let down: Vec<Cell> = issues.iter().filter(|one| one.is_error()).map(status::line).collect();
+    let mut to_do = Vec::new();
+    if view.order.is_exclusion() {
+        to_do.extend(checklist::of_directive(ui, &view.hash).await);
+        to_do.extend(remaining_owners(ui, &view.order));
+    } else {
+        let lines: Vec<Cell> =
+            issues.iter().filter(|one| !one.is_error()).map(status::line).collect();
+        let title = t!("page-to-know");
+        to_do.extend((!lines.is_empty()).then_some(Block::Alert {
+            tone: Tone::Warning,
+            title,
+            lines,
+        }));
+    }
     if !down.is_empty() {
         to_do
             .insert(0, Block::Alert { tone: Tone::Bad, title: t!("page-still-down"), lines: down });
@@ -437,15 +447,15 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     }
 
     let mut sections = vec![
-        section("receipts", t!("page-receipts"), vec![Block::Table(receipts)]),
         section("to-do", t!("page-to-do"), to_do),
+        section("receipts", t!("page-receipts"), vec![Block::Table(receipts)]),
         section(
             "what",
             t!("page-signed-what"),
             vec![facts(directives::facts(&directive, &view.signed, &coordinators::names(ui)))],
         ),
     ];
-    sections.splice(2..2, hand_over::orphans(ui));
+    sections.splice(1..1, hand_over::orphans(ui));
     let title = match &directive.order {
         DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => {
             heading(&directive::act(&directive.order))
@@ -455,27 +465,9 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     Ok(Some(Page { title, lead: vec![state], sections, ..Page::default() }))
 }
 
-/// Lists what is left to do, with links: secrets and findings that the excluded sites know, owners
-/// that are still members, and other issues (`open`).
-async fn left_to_do(
-    ui: &WebUi,
-    order: &DirectiveAction,
-    open: impl Iterator<Item = Cell>,
-) -> Vec<Block> {
+/// Points out the owners of excluded sites that are still members.
+fn remaining_owners(ui: &WebUi, order: &DirectiveAction) -> Vec<Block> {
     let excluded: BTreeSet<SiteName> = order.sites().into_iter().map(|site| site.site).collect();
-    let StillKnown { secrets, findings } =
-        StillKnown::read(&ui.live, &excluded).await.unwrap_or_default();
-    let secrets = secrets.into_iter().map(|(workload, name)| {
-        let text = t!("report-task-secret", secret = format!("{workload}.{name}"));
-        Cell::link(text, path("/workloads", workload.as_str()) + "/secrets")
-    });
-    let findings = findings.into_iter().map(|name| {
-        Cell::link(
-            t!("report-task-finding", finding = name.to_string()),
-            path("/resources/findings", name.as_str()),
-        )
-    });
-
     let owners: BTreeSet<OrgName> = ui
         .live
         .typed::<Site>(Kind::Site)
@@ -485,18 +477,7 @@ async fn left_to_do(
         .collect();
     let members = ui.live.typed::<Organisation>(Kind::Organisation);
     let stay = members.iter().filter(|one| one.standing.is_member() && owners.contains(&one.name));
-
-    let customers = Customers::read(&ui.live, &order.organisations().into_iter().collect())
-        .await
-        .unwrap_or_default();
-    let customers = verbund_view::directives::customers_to_tell(&customers).map(Cell::from);
-    let lines: Vec<Cell> = open.chain(secrets).chain(findings).chain(customers).collect();
-    let left = (!lines.is_empty()).then(|| Block::Alert {
-        tone: Tone::Warning,
-        title: t!("page-left-to-do"),
-        lines,
-    });
-    left.into_iter().chain(stay.map(|one| stays(&one.name, order.reason()))).collect()
+    stay.map(|one| stays(&one.name, order.reason())).collect()
 }
 
 /// Returns the directive of a form as a file.

@@ -9,6 +9,7 @@ use verbund_machine::ORDER_HISTORY;
 use verbund_model::catalogue::{MonthlyStatement, Offer, OrderEvent, OrderState, Unit};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
+use verbund_operations::members::checklist::access::{Access, Notice};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::{Due, Found, history, statement};
 use verbund_texts::{local, t};
@@ -84,7 +85,12 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     sections.extend(opened.history());
     sections.extend(order_steps::ending(&opened).await);
 
-    let (head, lead) = opened.head(statements.last());
+    let (head, mut lead) = opened.head(statements.last());
+    let notice = Notice::read(&ui.live, order, found.version, history.unwrap_or_default()).await?;
+    lead.extend(notice.map(|notice| {
+        let is_renewed = matches!(notice.access, Access::Renewed(_));
+        Block::alert(if is_renewed { Tone::Info } else { Tone::Bad }, notice.text())
+    }));
     Ok(Some(Page {
         title: t!("page-order-title", order = name),
         head,

@@ -76,7 +76,7 @@ impl Live {
     }
 
     /// Fails at once if no site has answered for a while.
-    async fn in_time<T>(
+    pub(super) async fn in_time<T>(
         &self,
         read: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {

@@ -78,6 +78,9 @@ async fn show(stage: &mut Stage, options: &Options) -> Result<()> {
     println!("4. The customer Kiel orders PostgreSQL from the catalogue, and logs in");
     let pause = trial.client.pause().await;
     let _delivery = trial.workload.order_database().await?;
+    if options.once {
+        trial.workload.renew_database_password().await?;
+    }
     drop(pause);
 
     suggest(&trial.workload)?;

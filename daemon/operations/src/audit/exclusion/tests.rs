@@ -21,8 +21,8 @@ fn export_shows_impact_and_who_completed_each_matter() {
     // Two sessions, a role and a finding come before it.
     assert_eq!(found.head.index, world.last() + 5);
 
-    let matter = &found.matters[0];
-    assert_eq!((found.matters.len(), &matter.what), (1, &What::Finding("offen".parse().unwrap())));
+    let matter = found.matters.iter().find(|matter| matter.done.is_some()).unwrap();
+    assert_eq!(matter.item.id(&found.excluded), "finding/offen");
     let done = matter.done.as_ref().unwrap();
     assert_eq!((done.index, found.record.head.index), (found.head.index + 2, found.head.index + 2));
     let owner = done.author.as_ref().and_then(|author| author.owner.clone());
@@ -36,7 +36,8 @@ fn export_shows_impact_and_who_completed_each_matter() {
 #[test]
 fn unresolved_matters_stay_open() {
     let found = read_one(&World::shared().export_with_exclusion("x", false), 1).unwrap();
-    assert!(found.matters.iter().all(|matter| matter.done.is_none()) && found.matters.len() == 1);
+    assert!(found.matters.iter().all(|matter| matter.done.is_none()));
+    assert!(found.matters.iter().any(|matter| matter.item.id(&found.excluded) == "finding/offen"));
     assert_eq!(found.head, found.record.head, "it is the last entry");
 }
 

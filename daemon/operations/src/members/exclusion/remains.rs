@@ -1,15 +1,14 @@
-//! The voters, users and customers that remain after an exclusion, and the secrets and findings that
-//! excluded sites still know.
+//! The voters, users and customers that remain after an exclusion.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_machine::Impact;
-use verbund_model::catalogue::{Order, OrderState};
-use verbund_model::resource::{KeyOwner, Node, RegisteredKey, ReportedFinding, SealedSecret, Site};
+use verbund_model::catalogue::{Order, OrderName, OrderState};
+use verbund_model::resource::{KeyOwner, Node, RegisteredKey, Site};
 use verbund_model::view::Kind;
-use verbund_model::{FindingName, OrgName, SecretName, SiteName, UserId, WorkloadName};
+use verbund_model::{OrgName, SiteName, UserId};
 
 use crate::cache::lists::Lists;
 
@@ -24,23 +23,32 @@ pub struct Unchanged {
     pub customers: Customers,
 }
 
-/// The remaining members that have ordered from excluded organisations.
+/// The remaining members whose orders an exclusion affects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Customers {
+    /// The customers of excluded organisations.
     pub names: BTreeSet<OrgName>,
     /// Services that continue without a provider, who still knows their access data.
     pub running: usize,
     /// Orders that fail, because they are not active yet.
     pub failing: usize,
+    /// The orders of other providers whose secrets the excluded sites can open.
+    pub exposed: BTreeMap<OrderName, OrgName>,
 }
 
 impl Customers {
-    /// Counts orders before or after the exclusion of these organisations.
-    pub fn of<'a>(excluded: &BTreeSet<OrgName>, orders: impl Iterator<Item = &'a Order>) -> Self {
-        let mut all = Self::default();
-        for order in orders
-            .filter(|one| excluded.contains(&one.provider) && !excluded.contains(&one.customer))
-        {
+    pub fn of<'a>(impact: &Impact, orders: impl Iterator<Item = &'a Order>) -> Self {
+        let (mut all, excluded) = (Self::default(), &impact.organisations);
+        let known: BTreeSet<&str> =
+            impact.secrets.iter().filter_map(|secret| Some(secret.split_once('.')?.0)).collect();
+
+        for order in orders.filter(|one| !excluded.contains(&one.customer)) {
+            if !excluded.contains(&order.provider) {
+                if order.access.is_some() && known.contains(order.name.as_str()) {
+                    all.exposed.insert(order.name.clone(), order.customer.clone());
+                }
+                continue;
+            }
             match order.state {
                 OrderState::Active | OrderState::Ending => all.running += 1,
                 OrderState::Waiting | OrderState::Providing => all.failing += 1,
@@ -52,17 +60,12 @@ impl Customers {
         all
     }
 
-    pub async fn read(lists: &impl Lists, excluded: &BTreeSet<OrgName>) -> Result<Self, Failure> {
-        let mut orders = Vec::new();
-        for provider in excluded {
-            let selector = format!("status.provider={provider},status.state!=closed");
-            orders.extend(
-                lists
-                    .selected(Kind::Order, &selector, |one: &Order| one.provider == *provider)
-                    .await?,
-            );
+    async fn read(lists: &impl Lists, impact: &Impact) -> Result<Self, Failure> {
+        if impact.organisations.is_empty() && impact.secrets.is_empty() {
+            return Ok(Self::default());
         }
-        Ok(Self::of(excluded, orders.iter().map(Arc::as_ref)))
+        let orders = lists.selected(Kind::Order, "status.state!=closed", |_: &Order| true).await?;
+        Ok(Self::of(impact, orders.iter().map(Arc::as_ref)))
     }
 }
 
@@ -105,7 +108,7 @@ impl Unchanged {
                 lists.all_typed::<Node>(Kind::Node),
                 lists.all_typed::<Site>(Kind::Site),
                 lists.all_typed::<RegisteredKey>(Kind::Key),
-                Customers::read(lists, &impact.organisations)
+                Customers::read(lists, impact)
             )?;
             let (nodes, sites) = (nodes.iter().map(Arc::as_ref), sites.iter().map(Arc::as_ref));
             Ok::<_, Failure>(Self::of(
@@ -117,41 +120,5 @@ impl Unchanged {
             ))
         };
         read.await.unwrap_or_default()
-    }
-}
-
-/// Information that excluded sites have about those that stay, until the secrets are changed and
-/// the findings are fixed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct StillKnown {
-    /// Secrets whose values they could open, except those of deleted workloads.
-    pub secrets: BTreeSet<(WorkloadName, SecretName)>,
-    /// Findings about others whose details they can open.
-    pub findings: BTreeSet<FindingName>,
-}
-
-impl StillKnown {
-    /// Reads what these sites know now.
-    pub async fn read(lists: &impl Lists, excluded: &BTreeSet<SiteName>) -> Result<Self, Failure> {
-        let (workloads, secrets, findings) = tokio::try_join!(
-            lists.parts(Kind::Workload, &["organisation"]),
-            lists.all_typed::<SealedSecret>(Kind::Secret),
-            lists.all_typed::<ReportedFinding>(Kind::Finding)
-        )?;
-        let workloads: BTreeSet<&str> =
-            workloads.iter().map(|one| one.metadata.name.as_str()).collect();
-        let is_open = |finding: &&Arc<ReportedFinding>| {
-            let mut recipients = finding.sealed.iter().flat_map(|sealed| sealed.recipients.keys());
-            !excluded.contains(&finding.site) && recipients.any(|site| excluded.contains(site))
-        };
-        Ok(Self {
-            secrets: secrets
-                .iter()
-                .filter(|secret| !secret.exposed.is_disjoint(excluded))
-                .filter(|secret| workloads.contains(secret.workload.as_str()))
-                .map(|secret| (secret.workload.clone(), secret.name.clone()))
-                .collect(),
-            findings: findings.iter().filter(is_open).map(|finding| finding.name.clone()).collect(),
-        })
     }
 }

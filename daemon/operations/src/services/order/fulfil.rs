@@ -31,6 +31,7 @@ use crate::action::{Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::services::catalogue;
 use crate::workloads::secret::recipients;
+use crate::workloads::secret::setting::Values;
 use crate::workloads::{placing, secret};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -352,7 +353,8 @@ impl Provider<'_> {
             lacking.insert(secret, values);
         }
 
-        self.seal(&workload, &lacking, true).await?;
+        // An excluded site that knew these values still knows them.
+        self.seal(&workload, &lacking, Some(Values::Same)).await?;
         Ok(!lacking.is_empty())
     }
 
@@ -453,7 +455,7 @@ impl Provider<'_> {
         }
         let workload = placing::workload(self.client, name).await?;
         let secrets = self.delivery.secrets(&workload, &Access::new());
-        self.seal(&workload, &secrets, true).await?;
+        self.seal(&workload, &secrets, Some(Values::New)).await?;
         set_access(
             self.client,
             &mut found,

@@ -4,15 +4,19 @@
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_keys::SecretValues;
+use verbund_model::catalogue::Order;
 use verbund_model::resource::{Cluster, CopyRole, SealedSecret, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{ClusterName, SecretName, SiteName, WorkloadName};
+use verbund_model::{ClusterName, OrgName, SecretName, SiteName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use super::outline::{Needs, Source};
 use super::recipients::{self, Recipients};
 use super::{Put, SecretToSeal, existing, find, manifests, put};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
+use crate::members::checklist::access::renewal;
+use crate::workloads::database::authority;
 use crate::workloads::placing;
 
 pub struct Request {
@@ -32,6 +36,8 @@ pub enum Values {
     New,
     /// The secret has them already, and only its recipients change.
     Same,
+    /// They are created here: a new CA for the workload's database.
+    NewAuthority,
 }
 
 /// A secret that is ready to be sealed.
@@ -50,6 +56,8 @@ pub enum Risk {
     Unused { workload: WorkloadName, secret: SecretName },
     /// A copy is at a site that is not a recipient.
     CopyCannotOpen { workload: WorkloadName, site: SiteName, cluster: ClusterName },
+    /// The workload belongs to an order, whose customer keeps the old access data.
+    Ordered { order: WorkloadName, customer: OrgName, command: String },
 }
 
 impl action::Risk for Risk {
@@ -68,6 +76,12 @@ impl action::Risk for Risk {
                 site = site.as_str(),
                 cluster = cluster.as_str()
             ),
+            Self::Ordered { order, customer, command } => t!(
+                "secret-of-order",
+                order = order.as_str(),
+                customer = customer.as_str(),
+                command = command.as_str()
+            ),
         }
     }
 }
@@ -81,11 +95,25 @@ pub async fn preview(
 ) -> Result<Preview, Failure> {
     let workload = placing::workload(client, &request.workload).await?;
     let old = match request.values {
-        Values::New => find(client, &workload.name, &request.name).await?,
+        Values::New | Values::NewAuthority => find(client, &workload.name, &request.name).await?,
         Values::Same => Some(existing(client, &workload.name, &request.name).await?),
     };
 
-    let values = manifests::as_named(&workload, &request.name, read()?)?;
+    let source = Needs::of(&workload).source(&request.name);
+    let values = match request.values {
+        Values::NewAuthority if source == Source::Authority => {
+            authority::create(&workload.name, &request.name)?
+        }
+        Values::NewAuthority => {
+            let (secret, workload) = (request.name.as_str(), workload.name.as_str());
+            return Err(Failure::usage(t!(
+                "secret-not-a-ca",
+                secret = secret,
+                workload = workload
+            )));
+        }
+        _ => manifests::as_named(&workload, &request.name, read()?)?,
+    };
     if let (Values::Same, Some((_, old))) = (request.values, &old)
         && values.keys() != old.sealed.keys
     {
@@ -94,7 +122,10 @@ pub async fn preview(
     }
 
     let to = recipients::resolve(client, &workload.name, &request.sites).await?;
-    let risks = risks(client, &workload, &request.name, &to).await?;
+    let mut risks = risks(client, &workload, &request.name, &to).await?;
+    if request.values == Values::New && source == Source::Given {
+        risks.extend(ordered(client, &workload.name).await?);
+    }
     Ok(Preview { request, workload, values, old, to, risks })
 }
 
@@ -111,6 +142,16 @@ pub async fn submit(
     let to_seal = SecretToSeal { workload, name: &request.name, values, to, same_values };
     let was_delegated = old.as_ref().is_some_and(|(_, old)| old.delegated);
     Ok(put(client, &to_seal, request.delegate.unwrap_or(was_delegated), old.clone()).await?)
+}
+
+async fn ordered(client: &Client, workload: &WorkloadName) -> Result<Option<Risk>, Failure> {
+    let order = client.named::<Order>(Kind::Order, workload.as_str()).await?;
+    let order = order.filter(|order| order.has_workload && order.serves(verbund_client::now()));
+    Ok(order.map(|order| Risk::Ordered {
+        order: order.name.clone(),
+        customer: order.customer.clone(),
+        command: renewal(&order),
+    }))
 }
 
 async fn risks(

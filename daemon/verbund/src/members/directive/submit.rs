@@ -10,7 +10,9 @@ use verbund_identity::Directive;
 use verbund_identity::directive::from_file;
 use verbund_machine::Impact;
 use verbund_model::SiteName;
+use verbund_model::view::Kind;
 use verbund_operations::documents::duration::Span;
+use verbund_operations::members::checklist::Checklist;
 use verbund_operations::members::directive::signing::Received;
 use verbund_operations::members::directive::submit::{Progress, Submission};
 use verbund_operations::members::directive::{self, submit};
@@ -22,6 +24,7 @@ use crate::app::App;
 
 /// Default time to wait for receipts.
 const WAIT: Duration = Duration::from_secs(30);
+const CHECKLIST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Submits the content of a directive's file.
 pub async fn submit(
@@ -85,6 +88,19 @@ impl Submitted {
         view.map(|view| directives::receipts(view).render()).unwrap_or_default()
     }
 
+    /// Returns `None` if the checklist cannot be read at once. Submitting needs neither a login nor
+    /// a quorum, so it waits for neither.
+    async fn checklist(&self, client: &Client) -> Option<Checklist> {
+        let view = self.progress().directive.as_ref();
+        let hash = view.filter(|view| view.recorded && client.can_read_unattended())?.hash;
+        let read = async {
+            client.list(Kind::Directive).await?;
+            Checklist::read_all(client).await
+        };
+        let all = tokio::time::timeout(CHECKLIST_TIMEOUT, read).await.ok()?.ok()?;
+        all.into_iter().find(|one| one.excluded.hash == hash)
+    }
+
     /// Prints which sites have not confirmed the directive, and what is left to do.
     pub async fn advise(
         &self,
@@ -107,11 +123,17 @@ impl Submitted {
             return Ok(());
         }
 
+        let checklist = self.checklist(client).await;
+        directives::still_to_do(directive.number, checklist.as_ref())
+            .iter()
+            .for_each(|line| say(line));
         let unchanged = match impact {
             Some(impact) => Unchanged::read(client, impact).await,
             None => Unchanged::default(),
         };
-        directives::still_to_do(impact, &unchanged).iter().for_each(|line| say(line));
+        for owner in unchanged.owners.keys() {
+            say(&t!("directive-owner-stays", organisation = owner.as_str()));
+        }
         crate::audit::report::advise(directive.number);
         if let Some(site) = self.submission.excluded_own_site().await {
             say(&t!("directive-own-site", context = app.context()?.0, site = site.as_str()));

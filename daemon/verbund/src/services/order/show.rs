@@ -8,8 +8,10 @@ use verbund_model::catalogue::{MonthlyStatement, Order, OrderEvent, OrderName};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::members::checklist::access::Notice;
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::services::catalogue::facts::FactSources;
+use verbund_operations::services::order::Found;
 use verbund_operations::services::order::history::{self, Message};
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::statement::{self, Requests};
@@ -59,7 +61,7 @@ fn section(title: &str, table: &Table) -> String {
 pub async fn described(client: &Client, resource: &Resource) -> Result<Option<String>, Failure> {
     Ok(match resource.kind {
         Kind::CatalogueEntry => service(client, &from_resource(resource)?).await?,
-        Kind::Order => Some(order(client, &from_resource(resource)?).await?),
+        Kind::Order => Some(order(client, &Found::of(resource)?).await?),
         Kind::Statement => Some(costs(&from_resource(resource)?)),
         _ => None,
     })
@@ -78,9 +80,13 @@ async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failu
     ))
 }
 
-async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
+async fn order(client: &Client, Found { order, version }: &Found) -> Result<String, Failure> {
     let keys = keys(client, order).await;
-    let mut text = with_requests(order, keys.as_ref());
+    let events = history::read(client, &order.name).await?;
+    let notice = Notice::read(client, order, *version, &events).await?;
+
+    let mut text = notice.map(|notice| format!("! {}\n\n", notice.text())).unwrap_or_default();
+    text += &with_requests(order, keys.as_ref());
     match keys.as_ref().map(|keys| keys.access(order)) {
         Some(Some(access)) => {
             let mut table = Table::plain();
@@ -91,7 +97,6 @@ async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
         None => text += &format!("\n{}\n", t!("order-is-sealed")),
     }
 
-    let events = history::read(client, &order.name).await?;
     text += &incidents(client, order, &events, keys.as_ref()).await?;
 
     let mut steps = Table::plain();

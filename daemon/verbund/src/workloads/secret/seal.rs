@@ -10,7 +10,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::{Accepted, SecretName, SiteName, WorkloadName};
 use verbund_operations::action::Risk as _;
-use verbund_operations::workloads::secret::setting::{self, Request, Values};
+use verbund_operations::workloads::secret::setting::{self, Request, Risk, Values};
 use verbund_operations::workloads::secret::{Put, values};
 use verbund_site::reseal;
 use verbund_texts::t;
@@ -18,6 +18,7 @@ use verbund_texts::t;
 use super::recipients;
 use crate::app::App;
 use crate::cli::Confirm;
+use crate::output::warn;
 
 /// Where the values come from.
 #[derive(Args, Clone, Default)]
@@ -46,6 +47,8 @@ pub struct SecretSet {
     pub workload: WorkloadName,
     #[command(flatten)]
     pub values: ValuesFrom,
+    #[arg(long, conflicts_with_all = ["files", "env_file"])]
+    pub new_ca: bool,
     #[arg(long = "to", value_name = "SITE")]
     pub sites: Vec<SiteName>,
     #[arg(long, value_name = "BOOL")]
@@ -75,8 +78,9 @@ pub struct SecretReseal {
 
 /// Creates a secret, or replaces its values.
 pub async fn set(app: &App, client: &Client, set: SecretSet) -> Result<Exit, Failure> {
-    let SecretSet { name, workload, values, sites, delegate, confirm } = set;
-    let request = Request { workload, name, values: Values::New, sites, delegate };
+    let SecretSet { name, workload, values, new_ca, sites, delegate, confirm } = set;
+    let kind = if new_ca { Values::NewAuthority } else { Values::New };
+    let request = Request { workload, name, values: kind, sites, delegate };
     seal(app, client, request, &values, &confirm).await
 }
 
@@ -104,11 +108,15 @@ async fn seal(
     let read = || values::read(&from.files, from.env_file.as_deref(), &mut say);
 
     let preview = setting::preview(client, request, read).await?;
+    // The user can still answer no.
+    let (before, after): (Vec<&Risk>, Vec<_>) =
+        preview.risks.iter().partition(|risk| matches!(risk, Risk::Ordered { .. }));
+    before.iter().for_each(|risk| warn(&risk.text()));
     recipients::confirm(app, &preview.to, &named, confirm)?;
     let put = setting::submit(client, &preview, &[]).await?;
 
     print_result(app, &secret, &put, &preview.to.keys().cloned().collect())?;
-    preview.risks.iter().for_each(|risk| say(&risk.text()));
+    after.iter().for_each(|risk| say(&risk.text()));
     Ok(Exit::Ok)
 }
 

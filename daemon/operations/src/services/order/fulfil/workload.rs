@@ -21,6 +21,7 @@ use crate::documents::document::{Access, Origin};
 use crate::resource;
 use crate::services::order::delivery::Secrets;
 use crate::workloads::apply::{self, How, RequestedChanges};
+use crate::workloads::secret::setting::Values;
 use crate::workloads::secret::{SecretToSeal, recipients};
 use crate::workloads::silence::Silences;
 use crate::workloads::volumes::MissingVolumes;
@@ -59,7 +60,7 @@ impl Provider<'_> {
 
         let read = client.get(Kind::Workload, name.as_str()).await?;
         let resource = read.ok_or_else(|| resource::none(Kind::Workload, name.as_str()))?.value;
-        match self.seal(&from_resource(&resource)?, secrets, false).await {
+        match self.seal(&from_resource(&resource)?, secrets, None).await {
             Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => {
                 return Ok(Some(t!("order-waits-for-cluster")));
             }
@@ -89,16 +90,16 @@ impl Provider<'_> {
         Ok((!runs).then(|| placing::line(&placement, &silences)))
     }
 
-    /// Seals the secrets that the workload lacks. With `renew`, seals all of them.
+    /// Seals the secrets that the workload lacks. With `again`, also seals those that it has.
     pub(super) async fn seal(
         self,
         workload: &Workload,
         secrets: &Secrets,
-        renew: bool,
+        again: Option<Values>,
     ) -> Result<(), Failure> {
         for (name, texts) in secrets {
             let old = secret::find(self.client, &workload.name, name).await?;
-            if old.is_some() && !renew {
+            if old.is_some() && again.is_none() {
                 continue;
             }
 
@@ -109,8 +110,8 @@ impl Provider<'_> {
 
             let to = recipients::resolve(self.client, &workload.name, &[]).await?;
             // The provider does not keep the values, so the sites may seal them for further sites.
-            let to_seal =
-                SecretToSeal { workload, name, values: &values, to: &to, same_values: false };
+            let same_values = old.is_some() && again == Some(Values::Same);
+            let to_seal = SecretToSeal { workload, name, values: &values, to: &to, same_values };
             secret::put(self.client, &to_seal, true, old).await?;
         }
         Ok(())
