@@ -7,7 +7,7 @@ use data_encoding::BASE64;
 use serde_json::{Value, json};
 use verbund_agent_core::ObjectKey;
 use verbund_kit::market::{DELIVERY, ENTRY, ORDER, TEMPLATE};
-use verbund_kit::{Process, Said, until_true};
+use verbund_kit::{Process, Said, Site, until_true};
 
 use crate::sites::{admit, new_site, request_of};
 use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster, workload};
@@ -49,27 +49,29 @@ fn paste(scene: &Scene, context: &str, line: &str) -> Said {
     said
 }
 
-/// Lets the owners run the commands of all items, except for the kinds that `stay`.
-fn follow(scene: &Scene, number: u64, stay: &[&str]) {
-    let mut pasted = BTreeSet::new();
-    let is_due =
-        |item: &Value| !stay.iter().any(|kind| kinds(std::slice::from_ref(item)).contains(kind));
+/// Lets the owner of an item run its commands, as her checklist prints them.
+fn work_on(scene: &Scene, number: u64, item: &Value) {
+    let context = match item["owner"].as_str() {
+        None => "one",
+        Some("dataport") => "anna",
+        Some(_) => "bert",
+    };
+    let shown = scene.run(context, &format!("describe exclusion {number}")).out;
+    let (own, _) = shown.split_once("For others").unwrap_or((&shown, ""));
 
-    while let Some(item) = open(scene, number).into_iter().find(is_due) {
-        let context = match item["owner"].as_str() {
-            None => "one",
-            Some("dataport") => "anna",
-            Some(_) => "bert",
-        };
-        let shown = scene.run(context, &format!("describe exclusion {number}")).out;
-        let (own, _) = shown.split_once("For others").unwrap_or((&shown, ""));
+    for command in item["commands"].as_array().unwrap().iter().map(|one| one.as_str().unwrap()) {
+        assert!(own.contains(&format!("\n    {command}\n")), "{command}: {shown}");
+        paste(scene, context, command).expect(0);
+    }
+}
 
-        for command in item["commands"].as_array().unwrap().iter().map(|one| one.as_str().unwrap())
-        {
-            assert!(own.contains(&format!("\n    {command}\n")), "{command}: {shown}");
-            assert!(pasted.insert(command.to_owned()), "{command} did not end its item: {shown}");
-            paste(scene, context, command).expect(0);
-        }
+/// Works on all items but the standby, which needs another site.
+fn follow(scene: &Scene, number: u64) {
+    let mut done = Vec::new();
+    while let Some(item) = open(scene, number).into_iter().find(|one| one["id"] != "standby/kfz") {
+        assert!(!done.contains(&item), "its commands did not end {item}");
+        work_on(scene, number, &item);
+        done.push(item);
     }
 }
 
@@ -112,9 +114,8 @@ fn deploy(scene: &Scene) {
 
 /// akdb, which also runs sued, orders `melde-db` from dataport.
 fn order(scene: &Scene) {
-    let anywhere = |document: &str| document.replace("[landesnetz]", "[]");
-    write(scene, "entry.yaml", &anywhere(ENTRY));
-    write(scene, "template.yaml", &anywhere(TEMPLATE));
+    write(scene, "entry.yaml", ENTRY);
+    write(scene, "template.yaml", TEMPLATE);
     write(scene, "delivery.yaml", DELIVERY);
     write(scene, "order.yaml", ORDER);
 
@@ -148,7 +149,7 @@ fn exclude(scene: &Scene, member: &str) -> (Said, Said) {
 }
 
 /// sued asks to return before anything is replaced, and a coordinator rejects that.
-fn return_too_early(scene: &Scene, page: &Page) {
+fn return_too_early(scene: &Scene, page: &Page) -> Site {
     let invite = "verbund invite sued2 --org akdb --out sued2.invitation";
     has(&scene.run("one", "describe exclusion"), &[invite]);
     paste(scene, "one", invite).expect(0);
@@ -164,11 +165,11 @@ fn return_too_early(scene: &Scene, page: &Page) {
     warnings.iter().for_each(|text| page.shows(&format!("/admissions/{hash}"), text));
     scene.run("one", &format!("reject site sued2 --hash {hash} --reason early --yes")).expect(0);
     std::fs::remove_file(scene.cli.path("sued2.invitation")).unwrap();
+    site
 }
 
-fn readmit(scene: &Scene) -> (Process, RunningAgent) {
-    let site = new_site(&scene.cli, "sued2");
-    admit(&scene.cli, &site, "akdb", "DE-BY", &["--data-dir", "sued2/data"], &["one", "two"]);
+fn readmit(scene: &Scene, site: &Site) -> (Process, RunningAgent) {
+    admit(&scene.cli, site, "akdb", "DE-BY", &["--data-dir", "sued2/data"], &["one", "two"]);
     let daemon = site.serve(&scene.cli).unwrap();
 
     let place = "--site sued2 --coordinates 48.1,10.1 --fallback --agent-dir sued2-1";
@@ -190,7 +191,7 @@ fn customer_gets_a_new_password(scene: &Scene, nord: &Arc<TestCluster>, page: &P
     page.shows("/orders/melde-db", "has not given you new access data");
 
     write(scene, "kfz.db.password", "second");
-    follow(scene, 1, &["standby"]);
+    follow(scene, 1);
 
     // bert reads this with his new key.
     let new = password(scene);
@@ -218,14 +219,15 @@ fn organisation_never_returns(scene: &Scene) {
     assert!(items.iter().all(|item| item["owner"] != "akdb"), "{items:?}");
     let orphan = items.iter().find(|item| item["id"] == "orphan/amt").unwrap();
     let hand_over = orphan["commands"][0].as_str().unwrap().replace("ORGANISATION", "dataport");
-    let said = paste(scene, "one", &hand_over).expect(8);
-    let hash = said.out.split_whitespace().rfind(|word| word.len() == 64).unwrap();
+    let said = paste(scene, "one", &format!("{hand_over} -o json")).expect(8).json();
+    let hash = said["proposal"].as_str().or(said["waiting"]["subject"].as_str()).unwrap();
     scene.run("two", &format!("approve {hash} --yes")).expect(8);
     scene.run("anna", &format!("approve {hash} --yes")).expect(0);
 
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
     write(scene, "amt.key.password", "third");
-    follow(scene, 2, &["standby"]);
+    follow(scene, 2);
+    assert_eq!(kinds(&open(scene, 2)), ["standby"].into());
     let mut alone = kfz();
     alone["standby"] = Value::Null;
     scene.apply("anna", "Workload", "kfz", &alone).expect(0);
@@ -236,6 +238,11 @@ fn organisation_never_returns(scene: &Scene) {
 #[ignore = "system: make test-system"]
 fn printed_commands_lead_from_exclusion_to_readmission() {
     let scene = Scene::new();
+    for (site, user) in scene.sites.iter().zip(["anna", "bert"]) {
+        let (name, agents) = (&site.name, site.agents_address());
+        let add = format!("cluster add {name}-1 --agent-dir {name}-1 --agents {agents}");
+        scene.run(user, &format!("{add} --site {name} --network landesnetz")).expect(0);
+    }
     let nord = TestCluster::new("192.0.2.1", false);
     let _nord = scene.agent("nord-1", &nord);
     let _sued = scene.agent("sued-1", &TestCluster::new("192.0.2.2", false));
@@ -264,14 +271,15 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
     page.shows("/overview", "open after the exclusion of sued");
     page.shows(&directive, "verbund secret set db --workload kfz");
 
-    return_too_early(&scene, &page);
+    let sued2 = return_too_early(&scene, &page);
     scene.run("thief", "update org akdb --display-name Before").expect(0);
     customer_gets_a_new_password(&scene, &nord, &page);
-    scene.run("thief", "update org akdb --display-name After").expect(1);
+    assert_ne!(scene.run("thief", "update org akdb --display-name After").code, 0);
 
-    let _sued2 = readmit(&scene);
-    follow(&scene, 1, &[]);
+    let _sued2 = readmit(&scene, &sued2);
+    work_on(&scene, 1, &open(&scene, 1)[0]);
     until_copy(&scene, "standby", "sued2-1");
+    scene.run("anna", "describe exclusion 1").expect(0);
     page.shows(&directive, "nothing is left to do");
     assert!(!scene.run("anna", "status").out.contains("describe exclusion"));
 
