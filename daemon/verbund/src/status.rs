@@ -127,9 +127,13 @@ fn screen(
         text += &format!("  {} {note}\n", paint.paint(Tone::Faint, "·"));
     }
 
-    for (title, table) in
-        [(t!("status-waiting"), waits(waiting)), (t!("status-waiting-orders"), orders(waiting))]
-    {
+    let mut exclusions = Table::plain();
+    waiting.exclusions.iter().for_each(|one| exclusions.row(vec![one.line()]));
+    for (title, table) in [
+        (t!("checklist-status"), exclusions),
+        (t!("status-waiting"), waits(waiting)),
+        (t!("status-waiting-orders"), orders(waiting)),
+    ] {
         let rows = table.render();
         if !rows.is_empty() {
             text += &format!("\n{}\n{rows}", paint.paint(Tone::Strong, &title));
@@ -192,7 +196,6 @@ fn waits(waiting: &Waiting) -> Table {
         |count| t!("status-evidence-more", count = count),
     );
     some(|| t!("status-task"), &waiting.tasks, |count| t!("status-tasks-more", count = count));
-    waiting.exclusions.iter().for_each(|one| table.row(vec![t!("page-exclusion"), one.line()]));
     waiting.upgrade.iter().for_each(|text| table.row(vec![t!("status-upgrade"), text.clone()]));
     table
 }

@@ -27,6 +27,7 @@ pub async fn of_directive(ui: &WebUi, hash: &Hash) -> Vec<Block> {
     let mut blocks = vec![Block::alert(tone, headline(list))];
     let (own, others): (Vec<&Item>, Vec<_>) = list.items.iter().partition(|item| reader.owns(item));
     if !own.is_empty() {
+        blocks.push(Block::Text(t!("checklist-yours") + ":"));
         blocks.extend(items(t!("checklist-yours"), &own, &list.excluded));
     }
     if !others.is_empty() {
@@ -56,7 +57,9 @@ fn items(caption: String, all: &[&Item], excluded: &Excluded) -> Vec<Block> {
     };
 
     let script = |item: &&Item| {
-        let title = verbund_view::clean_line(&title(item, excluded));
+        // Not every shell knows comments, so a user's text must not be in one.
+        let is_task = matches!(item.what, What::Task { .. });
+        let title = if is_task { item.id(excluded) } else { title(item, excluded) };
         format!("# {title}\n{}", item.commands(excluded).join("\n"))
     };
     let scripts: Vec<String> = shown.iter().map(script).collect();

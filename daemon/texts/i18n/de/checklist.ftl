@@ -18,6 +18,7 @@ checklist-waits = nach dem Ausschluss von { $who } { $count ->
 } offen, { $own } für Sie
 checklist-next = Noch zu tun: Die Checkliste nennt zu jedem Punkt Zuständige und Befehl: { $command }
 checklist-unread = Noch zu tun: alte Kopien bei den Ausgeschlossenen stoppen und die Schlüssel und Geheimnisse ersetzen, die sie kennen. Die Checkliste nennt zu jedem Punkt Zuständige und Befehl: { $command }
+checklist-status = Nach einem Ausschluss:
 checklist-yours = Für Sie, in dieser Reihenfolge
 checklist-others = Für andere
 checklist-only = Gezeigt werden nur die Punkte von { $organisation }.
@@ -54,7 +55,7 @@ checklist-secret-generated = Der Befehl ersetzt alle Werte, die das Chart erzeug
 checklist-secret-authority = Es ist die CA der Datenbank. Die Datenbanken bekommen von der neuen CA neue Zertifikate.
 checklist-secret-unused = Das Fachverfahren verwendet es nicht mehr. Sperren Sie seine Werte dort, wo sie noch gelten.
 checklist-access = { $customer } neue Zugangsdaten für die Bestellung { $order } geben
-checklist-access-known = Die Ausgeschlossenen kennen die jetzigen. Der Befehl ersetzt die Geheimnisse des Fachverfahrens und die Zugangsdaten des Kunden zusammen.
+checklist-access-known = Die Ausgeschlossenen kennen die jetzigen. Der Befehl ersetzt die Geheimnisse des Fachverfahrens und die Zugangsdaten des Kunden zusammen. Nennt diese Liste einen Schlüssel des Kunden oder des Anbieters, warten Sie, bis er ersetzt ist: Er könnte die neuen Daten öffnen.
 checklist-access-outdated = Das Fachverfahren hat neue Werte, aber der Kunde hat sie nicht erhalten. Haben Sie sie von Hand gesetzt, geben Sie sie stattdessen mit „verbund order fulfil { $order } --access DATEI“ weiter.
 checklist-access-by-hand = Der frühere Anbieter kennt die alten. Ersetzen Sie sie im Dienst, und schreiben Sie die neuen in die Datei.
 checklist-provider = Die Bestellung { $order } beenden

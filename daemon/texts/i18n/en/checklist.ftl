@@ -18,6 +18,7 @@ checklist-waits = { $count ->
 } open after the exclusion of { $who }, { $own } for you
 checklist-next = Still to do: the checklist has an owner and a command for each item: { $command }
 checklist-unread = Still to do: stop old copies at the excluded members, and replace the keys and secrets that they know. The checklist has an owner and a command for each item: { $command }
+checklist-status = After an exclusion:
 checklist-yours = For you, in this order
 checklist-others = For others
 checklist-only = Only the items of { $organisation } are shown.
@@ -54,7 +55,7 @@ checklist-secret-generated = The command replaces all values that the chart gene
 checklist-secret-authority = It is the CA of the database. The databases get new certificates from the new one.
 checklist-secret-unused = The workload no longer uses it. Disable its values where they are still valid.
 checklist-access = Give { $customer } new access data for the order { $order }
-checklist-access-known = The excluded members know the present ones. The command replaces the workload's secrets and the customer's access data together.
+checklist-access-known = The excluded members know the present ones. The command replaces the workload's secrets and the customer's access data together. If this list has a key of the customer or the provider, wait until it is replaced: it could open the new data.
 checklist-access-outdated = The workload has new values, but the customer has not got them. If you set them by hand, pass them on with "verbund order fulfil { $order } --access FILE" instead.
 checklist-access-by-hand = The former provider knows the old ones. Replace them in the service, and write the new ones into the file.
 checklist-provider = End the order { $order }
