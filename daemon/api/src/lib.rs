@@ -10,6 +10,7 @@
 //! author may do something (made when the entry is applied), and any dependency that brings
 //! openraft or tonic.
 
+pub mod alerts;
 mod body;
 mod caller;
 mod conditional;

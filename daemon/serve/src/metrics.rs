@@ -1,6 +1,7 @@
 //! The daemon's metrics, on their own listener. Each help text explains the metric, and what to do
 //! about a bad value.
 
+mod alerts;
 mod counts;
 mod requests;
 mod state;
@@ -83,7 +84,9 @@ fn render(sources: &Sources, status: &Status) -> String {
     certificates(&mut page, sources);
     notices(&mut page, &sources.node, status);
     coordinators(&mut page, status);
-    state::metrics(&mut page, &sources.node.read_stale().0, status);
+    let (state, _) = sources.node.read_stale();
+    state::metrics(&mut page, &state, status);
+    alerts::metrics(&mut page, &state, status);
     counts::metrics(&mut page, &sources.node);
     sources.names.metrics(&mut page);
     sources.port.measurer().metrics(&mut page);

@@ -10,9 +10,10 @@ use verbund_machine::{Held, State};
 use verbund_model::resource::{
     ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, Placement,
 };
-use verbund_model::{ClusterName, OrgName};
+use verbund_model::{ClusterName, OrgName, WorkloadName};
 
-use crate::prometheus::Page;
+use super::alerts::Series;
+use crate::prometheus::{Labels, Page};
 
 pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     clusters(page, state, status);
@@ -110,7 +111,7 @@ fn standing(
 fn workloads(page: &mut Page, state: &State, status: &Status) {
     let mut counts: BTreeMap<&str, u64> =
         ["placed", "waiting", "failed", "unknown", "nowhere"].map(|name| (name, 0)).into();
-    let without_lease = status.without_lease();
+    let (without_lease, mut unwell) = (status.without_lease(), Series::default());
     for held in state.workloads().filter(|held| !held.value.deleting) {
         let placement = state.placement(&held.value.name).map(|held| &held.value);
         let mut copies = placement.into_iter().flat_map(|placement| &placement.copies);
@@ -121,6 +122,9 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
             name => name,
         };
         *counts.entry(name).or_default() += 1;
+        if !["placed", "nowhere"].contains(&name) {
+            unwell.add(&held.value, ("state", name), Labels::new());
+        }
     }
 
     page.gauges(
@@ -130,6 +134,18 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
          run elsewhere. verbund why NAME shows what is missing, verbund logs NAME the output of its copies.",
         counts.into_iter().map(|(name, count)| (vec![("state", name.to_owned())], count)),
     );
+    page.gauges(
+        "verbund_workload_unwell",
+        "1 for each workload whose status is waiting, failed or unknown. Beyond 100 for one organisation and status, a \
+         series without a workload counts the rest. verbund why NAME shows what is missing.",
+        unwell.values(),
+    );
+}
+
+/// Returns the labels for a workload and the organisation that runs it.
+fn labels(state: &State, workload: &WorkloadName) -> Labels {
+    let owner = state.workload(workload).map(|held| held.value.organisation.to_string());
+    vec![("workload", workload.to_string()), ("organisation", owner.unwrap_or_default())]
 }
 
 fn databases(page: &mut Page, state: &State, now: Millis) {
@@ -139,10 +155,7 @@ fn databases(page: &mut Page, state: &State, now: Millis) {
             Lag::Since(time) => time,
             Lag::Unknown => held.changed,
         };
-        Some((
-            vec![("workload", held.value.workload.to_string())],
-            now.saturating_sub(complete_until) / 1_000,
-        ))
+        Some((labels(state, &held.value.workload), now.saturating_sub(complete_until) / 1_000))
     });
 
     page.gauges(
@@ -160,7 +173,7 @@ fn files(page: &mut Page, state: &State, status: &Status) {
         // Only the standby's agent reports that its copy has left the `rpo`.
         let standby = copy.standby.as_ref().filter(|standby| !is_silent(state, status, standby));
         let is_current = standby.is_some_and(|standby| copy.files_at(standby).is_current);
-        (vec![("workload", copy.workload.to_string())], u64::from(is_current))
+        (labels(state, &copy.workload), u64::from(is_current))
     });
 
     page.gauges(
