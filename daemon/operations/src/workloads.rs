@@ -1,6 +1,7 @@
 //! Workloads and the clusters that run them: applying, moving, draining, and what a user needs to
 //! know before.
 
+pub mod alerts;
 pub mod apply;
 pub mod classes;
 pub mod cluster;

@@ -152,16 +152,27 @@ pub enum EventKind {
     Statements,
     Incidents,
     Changes,
+    Alerts,
 }
 
-impl From<EventKind> for Kind {
-    fn from(kind: EventKind) -> Self {
-        match kind {
-            EventKind::Orders => Self::Order,
-            EventKind::Statements => Self::Statement,
-            EventKind::Incidents => Self::Incident,
-            EventKind::Changes => Self::Change,
+impl EventKind {
+    /// Returns the kind of the resources whose changes are sent. Alerts are not resources.
+    pub const fn resource(self) -> Option<Kind> {
+        match self {
+            Self::Orders => Some(Kind::Order),
+            Self::Statements => Some(Kind::Statement),
+            Self::Incidents => Some(Kind::Incident),
+            Self::Changes => Some(Kind::Change),
+            Self::Alerts => None,
         }
+    }
+
+    pub fn plural(self) -> &'static str {
+        self.resource().map_or("alerts", Kind::plural)
+    }
+
+    pub fn singular(self) -> String {
+        self.resource().map_or("alert", Kind::as_str).to_lowercase()
     }
 }
 

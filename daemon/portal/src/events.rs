@@ -4,11 +4,12 @@
 //! and sends the resource as it is now. So a receiver may miss intermediate states, but never the
 //! last one.
 
+mod alerts;
 mod receiver;
 mod schedule;
 mod template;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,24 +27,25 @@ use verbund_operations::services::order::{Found, key};
 use verbund_texts::{millis_of, t, utc};
 use verbund_view::clean_text;
 
+use self::alerts::AllRaised;
 use self::receiver::{Outcome, Receiver};
 use self::schedule::Schedule;
 use self::template::Template;
 use crate::api::wire::{Order, Statement, Ticket};
-use crate::config::{EventConfig, PortalConfig};
+use crate::config::{EventConfig, EventKind, PortalConfig};
 use crate::gate::Caller;
 use crate::store::{Delivered, Store};
 use crate::{Portal, api};
 
-/// The kind and the name of a resource.
-type Subject = (Kind, String);
+/// The kind of an event, and the name of its resource, workload or order.
+type Subject = (EventKind, String);
 
 pub struct Subscription {
     pub caller: Arc<Caller>,
     /// Its key in the store. A new URL gets all resources again.
     id: String,
     started: Millis,
-    kinds: Vec<Kind>,
+    kinds: BTreeSet<EventKind>,
     receiver: Receiver,
     template: Option<Template>,
     /// For a ticket whose number is known.
@@ -51,9 +53,10 @@ pub struct Subscription {
     reference: Option<String>,
     schedule: Mutex<Schedule<Subject>>,
     changed: Notify,
+    raised: Mutex<AllRaised>,
 }
 
-fn subject((kind, name): (Kind, &str)) -> String {
+fn subject((kind, name): (EventKind, &str)) -> String {
     format!("{}/{name}", kind.plural())
 }
 
@@ -90,7 +93,7 @@ impl Subscription {
             caller: Arc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
             started: store.started(&id, now())?,
             id,
-            kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),
+            kinds: settings.kinds.clone(),
             receiver: Receiver::new(settings, config)?,
             template: template(settings.template.as_ref())?,
             update_template: template(
@@ -99,25 +102,37 @@ impl Subscription {
             reference: settings.reference.clone(),
             schedule: Mutex::default(),
             changed: Notify::new(),
+            raised: Mutex::default(),
         })
     }
 
     /// Notes that a resource has changed. With `None`, any may have.
-    pub fn note(&self, portal: &Portal, change: Option<Subject>) {
-        let every =
-            |kind: &Kind| std::iter::repeat(*kind).zip(portal.mirror.names(*kind, |_| true));
-        let subjects: Vec<Subject> = match change {
-            Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
-            None => {
-                self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect()
-            }
+    pub fn note(&self, portal: &Portal, change: Option<(Kind, String)>) {
+        let every = |kind: &EventKind| {
+            let names = kind.resource().map(|of| portal.mirror.names(of, |_| true));
+            std::iter::repeat(*kind).zip(names.unwrap_or_default())
         };
+        self.schedule_now(match change {
+            Some((kind, name)) => Vec::from_iter(self.wanted(kind).map(|kind| (kind, name))),
+            None => {
+                let delivered = self.delivered_subjects(portal, |kind| kind.resource().is_some());
+                self.kinds.iter().flat_map(every).chain(delivered).collect()
+            }
+        });
+    }
+
+    /// Returns the kind of events about these resources, if the receiver wants them.
+    fn wanted(&self, kind: Kind) -> Option<EventKind> {
+        self.kinds.iter().copied().find(|one| one.resource() == Some(kind))
+    }
+
+    fn schedule_now(&self, subjects: Vec<Subject>) {
         subjects.into_iter().for_each(|subject| self.schedule.lock().add(subject, now()));
         self.changed.notify_one();
     }
 
     /// These include resources that were deleted while the portal was stopped.
-    fn delivered_subjects(&self, portal: &Portal) -> Vec<Subject> {
+    fn delivered_subjects(&self, portal: &Portal, fits: fn(EventKind) -> bool) -> Vec<Subject> {
         let all = portal.store.subjects(&self.id).unwrap_or_else(|failure| {
             tracing::error!(
                 error = failure.problem(),
@@ -129,7 +144,7 @@ impl Subscription {
             let (plural, name) = subject.split_once('/')?;
             Some((*self.kinds.iter().find(|kind| kind.plural() == plural)?, name.to_owned()))
         });
-        parsed.collect()
+        parsed.filter(|(kind, _)| fits(*kind)).collect()
     }
 
     /// Returns the number that the receiver has given to a ticket.
@@ -138,9 +153,14 @@ impl Subscription {
         portal: &Portal,
         resource: &Resource,
     ) -> Result<Option<String>, Failure> {
-        let delivered =
-            portal.store.delivered(&self.id, &subject((resource.kind, &resource.metadata.name)))?;
-        Ok(delivered.and_then(|delivered| delivered.reference))
+        let subject = format!("{}/{}", resource.kind.plural(), resource.metadata.name);
+        Ok(portal.store.delivered(&self.id, &subject)?.and_then(|delivered| delivered.reference))
+    }
+
+    /// Returns the ticket's number in the receiver's answer.
+    fn reference_in(&self, answer: &Value) -> Option<String> {
+        let found = answer.pointer(self.reference.as_ref()?)?;
+        (found.is_string() || found.is_number()).then(|| verbund_view::orders::value(found))
     }
 
     /// Delivers events one after the other, until the receiver answers that it is gone.
@@ -206,9 +226,10 @@ impl Subscription {
         portal: &Portal,
         (kind, name): &Subject,
     ) -> Result<Option<Outcome>, Failure> {
+        let Some(of) = kind.resource() else { return self.deliver_alerts(portal, name).await };
         let subject = subject((*kind, name));
         let before = portal.store.delivered(&self.id, &subject)?;
-        let Some(resource) = portal.mirror.one(*kind, name) else {
+        let Some(resource) = portal.mirror.one(of, name) else {
             let Some(before) = before else { return Ok(None) };
             let mut outcome = None;
             // A deleted ticket must not stay open at the receiver.
@@ -245,13 +266,10 @@ impl Subscription {
             .post((*kind, &subject), known, &version.to_string(), &resource.metadata.changed, &data)
             .await;
         if let Outcome::Delivered(answer) = &outcome {
-            let found = self.reference.as_ref().and_then(|at| answer.pointer(at));
-            let found = found
-                .filter(|one| one.is_string() || one.is_number())
-                .map(verbund_view::orders::value);
-            let reference = before.and_then(|before| before.reference).or(found);
+            let reference =
+                before.and_then(|before| before.reference).or_else(|| self.reference_in(answer));
             // The file must not hold sealed texts, so it gets the ticket as every member sees it.
-            let is_open = matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false;
+            let is_open = matches!(of, Kind::Incident | Kind::Change) && data["closed"] == false;
             let open =
                 is_open.then(|| Ticket::of(&resource)).transpose()?.map(|ticket| json!(ticket));
             portal.store.set_delivered(
@@ -265,7 +283,7 @@ impl Subscription {
 
     async fn post(
         &self,
-        (kind, subject): (Kind, &str),
+        (kind, subject): (EventKind, &str),
         reference: Option<&str>,
         version: &str,
         time: &str,
@@ -276,7 +294,7 @@ impl Subscription {
             "specversion": "1.0",
             "id": id,
             "source": format!("urn:verbund:federation:{}", self.caller.client.context().federation),
-            "type": format!("de.verbund.{}.changed", kind.as_str().to_lowercase()),
+            "type": format!("de.verbund.{}.changed", kind.singular()),
             "subject": subject,
             "time": time,
             "datacontenttype": "application/json",

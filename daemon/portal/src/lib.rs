@@ -34,6 +34,7 @@ use verbund_client::failure::Failure;
 use verbund_model::view::Kind;
 use verbund_operations::cache::mirror::Mirror;
 use verbund_operations::services::catalogue::facts;
+use verbund_operations::workloads::alerts;
 use verbund_texts::t;
 use verbund_view::clean_text;
 
@@ -125,7 +126,10 @@ async fn serve(
 
     for at in 0..portal.subscriptions.len() {
         let portal = Arc::clone(&portal);
-        tokio::spawn(async move { portal.subscriptions[at].send(&portal).await });
+        tokio::spawn(async move {
+            let subscription = &portal.subscriptions[at];
+            tokio::join!(subscription.send(&portal), subscription.follow_alerts(&portal));
+        });
     }
 
     // Without the mirror, answers would lack parts.
@@ -162,9 +166,11 @@ impl Portal {
         // Pages read the history of an order, stored data and outages themselves. Older sites know no
         // sign-ins.
         let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
+        let has_alerts = self.subscriptions.iter().any(Subscription::has_alerts);
         let is_needed = |kind: &Kind| match kind {
             Kind::OrderEvent | Kind::StoredData | Kind::Outage => false,
             Kind::SignIn => signs_in,
+            _ if has_alerts && alerts::KINDS.contains(kind) => true,
             _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),
         };
         let kinds: Vec<Kind> = Kind::ALL.iter().copied().filter(is_needed).collect();

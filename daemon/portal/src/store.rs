@@ -29,7 +29,8 @@ const SPENT: TableDefinition<'_, [u8; 32], ([u8; 32], Millis)> = TableDefinition
 /// By purpose: a secret key.
 const KEYS: TableDefinition<'_, &str, [u8; 32]> = TableDefinition::new("keys");
 
-/// What a receiver has got last of a resource.
+/// What a receiver has got last of a resource. For alerts, `version` is the time of the delivery,
+/// and `open` has those that were active.
 #[derive(Serialize, Deserialize)]
 pub struct Delivered {
     pub version: u64,

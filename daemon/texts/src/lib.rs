@@ -41,6 +41,7 @@ macro_rules! files {
 
 files!(
     "alarm.ftl",
+    "alerts.ftl",
     "apply.ftl",
     "audit.ftl",
     "backup.ftl",

@@ -176,5 +176,6 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
         let pin = pin.map(|pin| pin.to_string()).unwrap_or_default();
         say(&t!("found-next-others", federation = federation.to_string(), pin = pin, api = shown));
     }
+    say(&t!("next-alerts"));
     Ok(Exit::Ok)
 }

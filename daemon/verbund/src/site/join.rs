@@ -141,5 +141,6 @@ fn tell(app: &App, joined: AdmittedSite, organisation: &str) -> Result<Exit, Fai
             say(&t!("join-next-add", directory = quoted(&directory), site = site, api = api));
         }
     }
+    say(&t!("next-alerts"));
     Ok(Exit::Ok)
 }
