@@ -23,7 +23,7 @@ use crate::server::handlers::{Forms, Pages};
 #[rustfmt::skip]
 pub fn pages() -> Pages {
     Pages::default()
-        .at("/", async |ui, [], _| if Me::of(&ui).is_only_customer() { home::page(&ui) } else { overview::page(&ui).await })
+        .at("/", async |ui, [], _| if Me::of(&ui).is_only_customer() { home::page(&ui).await } else { overview::page(&ui).await })
         .at("/overview", async |ui, [], _| overview::page(&ui).await)
         .at("/search", async |ui, [], query| search::page(&ui, &query))
         .at("/todo", async |ui, [], _| todo::page(&ui).await)

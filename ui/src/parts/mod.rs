@@ -14,6 +14,7 @@ pub mod frame;
 pub mod health;
 pub mod kept;
 pub mod me;
+pub mod news;
 pub mod offers;
 pub mod orders;
 pub mod reviews;

@@ -250,6 +250,12 @@ fn conversation(market: &Market<'_>, customer: &mut Visitor, provider: &mut Visi
     );
 
     let page = provider.until(DB, &[&secret.value, "react in 60 min"])?;
+    ensure!(!customer.go("/")?.text().contains("has replied"));
+    provider.submit(&page, "/message", &[("text", "Wir suchen")])?;
+    let news = ["has replied to an open incident", "has refused the change", "One incident"];
+    customer.until("/", &news)?;
+
+    let page = provider.go(DB)?;
     provider.submit(&page, "/message", &[("text", "Index repariert"), ("closes", "yes")])?;
     customer.until(DB, &["No incident is open", &secret.value, "Index repariert"])?;
 

@@ -4,24 +4,27 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures::future::join_all;
+use verbund_api::alerts::Alert;
 use verbund_client::now;
 use verbund_model::catalogue::{Order, OrderName, OrderState};
 use verbund_model::local::Month;
 use verbund_model::resource::{Incident, Millis, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::services::order::Due;
-use verbund_texts::t;
+use verbund_operations::workloads::alerts::for_customer;
+use verbund_operations::workloads::silence::Silences;
+use verbund_texts::{local, t};
 use verbund_view::{numbers, orders as view};
 
 use crate::html::{Block, Card, Cell, Head, Page, Section, Tone};
 use crate::parts::costs::{self, Sums};
 use crate::parts::health::Health;
+use crate::parts::news::{self, SHOWN};
 use crate::parts::shop::Shop;
 use crate::parts::{heading, offers, orders, path, section, sites};
 use crate::{WebUi, pages};
 
-/// The number of services and of messages shown.
-const SHOWN: usize = 12;
 /// How long an order that was refused or has failed is named.
 const NEWS_MS: Millis = 14 * 24 * 60 * 60 * 1000;
 
@@ -67,13 +70,13 @@ impl Own {
     }
 }
 
-pub fn page(ui: &WebUi) -> Page {
+pub async fn page(ui: &WebUi) -> Page {
     if !ui.live.is_known() {
         return pages::asking();
     }
     let shop = Shop::of(ui);
     let (own, sums) = (Own::of(&shop), Sums::of(&shop));
-    let (news, is_customer) = (news(&shop), shop.me.has(UserRole::CloudServiceKunde));
+    let (news, is_customer) = (news(&shop).await, shop.me.has(UserRole::CloudServiceKunde));
 
     let mut sections = Vec::from_iter(work(&shop, &own));
     sections.extend(is_customer.then(|| services(&shop, &own)));
@@ -93,7 +96,7 @@ pub fn page(ui: &WebUi) -> Page {
         let incidents: usize = own.open().filter_map(|one| own.incidents.get(&one.name)).sum();
 
         head = Head {
-            state: match (&news, own.open().next()) {
+            state: match (news.first(), own.open().next()) {
                 (Some(_), _) => Some(Cell::marked(Tone::Warning, t!("page-home-attention"))),
                 (None, Some(_)) if !ui.live.is_old() => {
                     Some(Cell::marked(Tone::Good, t!("page-home-fine")))
@@ -115,49 +118,59 @@ pub fn page(ui: &WebUi) -> Page {
     Page { title, head, lead, sections, ..Page::default() }
 }
 
-/// Returns what a customer should know about their orders: outages, incidents and refusals.
-pub fn news(shop: &Shop<'_>) -> Option<Block> {
-    let (own, silences, now) = (Own::of(shop), sites::silences(shop.ui), now());
+/// Returns what the user should know about their orders and their workloads.
+pub async fn news(shop: &Shop<'_>) -> Vec<Block> {
+    let (own, silences, alerts) = (Own::of(shop), sites::silences(shop.ui), news::alerts(shop));
 
-    let about = |order: &Arc<Order>| {
-        let is_refused = matches!(order.state, OrderState::Refused | OrderState::Failed)
-            && now < order.since + NEWS_MS;
-        let is_orphaned = order.provider_excluded && !order.state.is_final();
-        let incidents = own.incidents.get(&order.name).filter(|_| !order.state.is_final());
+    let asked = own.open().filter(|order| own.incidents.contains_key(&order.name)).take(SHOWN);
+    let replies: Vec<_> =
+        asked.map(|order| async move { (&order.name, news::reply(shop, order).await) }).collect();
+    let replies: BTreeMap<_, _> = join_all(replies).await.into_iter().collect();
 
-        let (text, part) = match (orders::health(shop.ui, order, &silences), incidents) {
-            (Some(Health::Down), _) => (t!("page-means-down"), ""),
-            (Some(Health::Unknown), _) => (t!("page-means-unknown"), ""),
-            (_, Some(count)) => (t!("page-has-incidents", count = *count), "#incidents"),
-            _ if is_refused
-                || is_orphaned
-                || order.refused_change().is_some()
-                || view::is_overdue(order) =>
-            {
-                (view::meaning_with(order, &shop.called(&order.provider)), "")
-            }
-            _ => return None,
+    let mut lines = Vec::new();
+    for order in &own.ordered {
+        let line = |text: String, part: &str| {
+            Cell::link(
+                format!("{}: {text}", order.name),
+                path("/orders", order.name.as_str()) + part,
+            )
         };
-        Some(Cell::link(
-            format!("{}: {text}", order.name),
-            path("/orders", order.name.as_str()) + part,
-        ))
-    };
+        let alerts = alerts.services.get(&order.name).map_or(&[][..], Vec::as_slice);
+        lines.extend(about(shop, order, alerts, &silences).into_iter().map(|text| line(text, "")));
 
-    let lines = first(own.ordered.iter().filter_map(about).collect());
-    (!lines.is_empty()).then(|| Block::Alert {
-        tone: Tone::Warning,
-        title: t!("page-home-news"),
-        lines,
-    })
+        if let Some(count) = own.incidents.get(&order.name).filter(|_| !order.state.is_final()) {
+            lines.push(line(t!("page-has-incidents", count = *count), "#incidents"));
+        }
+        if let Some(Some(at)) = replies.get(&order.name) {
+            let provider = shop.called(&order.provider);
+            let text = t!("alerts-reply", provider = provider, at = local(*at));
+            lines.push(line(text, "#incidents"));
+        }
+    }
+
+    let of_orders = news::message(t!("page-home-news"), lines, "/orders");
+    of_orders.into_iter().chain(news::of_workloads(shop)).collect()
 }
 
-/// Replaces the lines that are too many with a link to all orders.
-fn first(mut lines: Vec<Cell>) -> Vec<Cell> {
-    if let more @ 1.. = lines.len().saturating_sub(SHOWN) {
-        lines.splice(SHOWN.., [Cell::link(t!("page-more", count = more), "/orders")]);
+/// Returns all news about an order and its service, except for incidents.
+fn about(shop: &Shop<'_>, order: &Order, alerts: &[Alert], silences: &Silences) -> Vec<String> {
+    let mut texts: Vec<String> = alerts.iter().map(|alert| for_customer(alert.event)).collect();
+    // Without a quorum, the state does not show an outage.
+    if !alerts.iter().any(|alert| alert.event.is_outage()) {
+        match orders::health(shop.ui, order, silences) {
+            Some(Health::Down) => texts.insert(0, t!("page-means-down")),
+            Some(Health::Unknown) => texts.insert(0, t!("page-means-unknown")),
+            _ => {}
+        }
     }
-    lines
+
+    let is_refused = matches!(order.state, OrderState::Refused | OrderState::Failed)
+        && now() < order.since + NEWS_MS;
+    let is_orphaned = order.provider_excluded && !order.state.is_final();
+    if is_refused || is_orphaned || order.refused_change().is_some() || view::is_overdue(order) {
+        texts.push(view::meaning_with(order, &shop.called(&order.provider)));
+    }
+    texts
 }
 
 /// Lists what waits for the user as a provider.
@@ -168,7 +181,7 @@ fn work(shop: &Shop<'_>, own: &Own) -> Option<Section> {
             path("/orders", order.name.as_str()),
         )
     };
-    let lines = first(own.due.iter().map(line).collect());
+    let lines = news::first(own.due.iter().map(line).collect(), "/orders");
     let block =
         if lines.is_empty() { Block::Text(t!("page-home-no-work")) } else { Block::Links(lines) };
     shop.me

@@ -46,7 +46,7 @@ pub async fn page(ui: &WebUi) -> Page {
         state = Some(verdict);
         lead.extend(blocks);
     }
-    lead.extend(home::news(&Shop::of(ui)));
+    lead.extend(home::news(&Shop::of(ui)).await);
     let is_mine = |name: &WorkloadName| {
         let workload = ui.live.one_typed::<Workload>(Kind::Workload, name.as_str());
         workload.is_some_and(|workload| me.runs_workloads_of() == Some(&workload.organisation))
