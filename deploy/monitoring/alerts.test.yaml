@@ -1,6 +1,7 @@
 # promtool test rules alerts.test.yaml
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
+group_eval_order: [verbund-owners, verbund, verbund-workloads, verbund-agent]
 tests:
 - name: all is well
   interval: 1m
@@ -45,7 +46,7 @@ tests:
   - expr: count by (subject) (ALERTS{alertname="VerbundRulesBroken", alertstate="firing"})
     eval_time: 125m
     exp_samples: [{labels: '{subject="cluster/nord-1"}', value: 1}]
-- name: a site is lost, and a workload waits for a person
+- name: a site is lost, and daemons of release 0.4 count a workload that waits for a person
   interval: 1m
   input_series:
   - {series: 'verbund_site_lost{instance="mitte", site="nord"}', values: '0x4 1x10'}
@@ -122,3 +123,49 @@ tests:
   - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
     eval_time: 12m
     exp_samples: [{labels: '{alertname="VerbundAgentCannotReport", instance="a"}', value: 1}]
+- name: two sites report a decision, which is one alert for the owner
+  interval: 1m
+  input_series:
+  - {series: 'verbund_state_current{instance="mitte"}', values: '1x5'}
+  - {series: 'verbund_awaited{instance="mitte", for="failover"}', values: '1x5'}
+  - {series: 'verbund_workload_alert{instance="mitte", event="decision-awaited", organisation="dataport", workload="kfz", site="nord"}', values: '1x5'}
+  - {series: 'verbund_workload_alert{instance="sued", event="decision-awaited", organisation="dataport", workload="kfz", site="nord"}', values: '1x5'}
+  alert_rule_test:
+  - eval_time: 1m
+    alertname: VerbundDecisionAwaited
+    exp_alerts:
+    - exp_labels: {severity: page, event: decision-awaited, organisation: dataport, workload: kfz, site: nord}
+      exp_annotations:
+        summary: "kfz: Der Failover wartet auf Ihre Entscheidung (Standort nord)."
+        action: "Dieser Befehl zeigt, was verloren gehen kann, und fragt dann: verbund failover --site nord"
+        summary_en: "kfz: the failover waits for your decision (site nord)."
+        action_en: "This command shows what may be lost, and then asks you: verbund failover --site nord"
+- name: a drain waits for more workloads than the metric names
+  interval: 1m
+  input_series:
+  - {series: 'verbund_workload_alert{instance="mitte", event="drain-waits", organisation="akdb"}', values: '7x10'}
+  alert_rule_test:
+  - {eval_time: 4m, alertname: VerbundDrainWaits}
+  - eval_time: 6m
+    alertname: VerbundDrainWaits
+    exp_alerts:
+    - exp_labels: {severity: ticket, event: drain-waits, organisation: akdb}
+      exp_annotations:
+        summary: "7 Fachverfahren: Eine Kopie liegt noch auf dem gesperrten Cluster CLUSTER."
+        action: "Dieser Befehl verlegt Ihre Fachverfahren oder nennt das Hindernis: verbund cluster drain CLUSTER"
+        summary_en: "7 workloads: a copy is still on the cordoned cluster CLUSTER."
+        action_en: "This command moves your workloads, or names the obstacle: verbund cluster drain CLUSTER"
+- name: a daemon that is cut off neither raises nor resolves an alert
+  interval: 1m
+  input_series:
+  - {series: 'verbund_quorum_held{instance="nord"}', values: '1x2 0x19 1x5'}
+  - {series: 'verbund_state_current{instance="nord"}', values: '1x2 0x19 1x5'}
+  - {series: 'verbund_workload_alert{instance="nord", event="stopped", organisation="akdb", workload="kfz"}', values: '1x2 stale'}
+  - {series: 'verbund_cluster_ready{instance="nord", cluster="sued-1", site="sued"}', values: '1x2 0x19 1x5'}
+  promql_expr_test:
+  - expr: count by (alertname) (ALERTS{alertname!="VerbundNoQuorum"})
+    eval_time: 20m
+    exp_samples: [{labels: '{alertname="VerbundWorkloadStopped"}', value: 1}]
+  - expr: count(ALERTS)
+    eval_time: 25m
+    exp_samples: []

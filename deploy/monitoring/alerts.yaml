@@ -2,6 +2,120 @@
 # severity: page weckt jemanden, ticket hat bis zum nächsten Arbeitstag Zeit.
 # Sie gelten für die Jobs „verbund“ (Daemons) und „verbund-agent“ (Agenten), wie das Handbuch sie einrichtet.
 groups:
+- name: verbund-owners
+  # Mit scrape_interval 5s und group_wait 30s kommt die Mail innerhalb einer Minute nach dem Ausfall eines Standorts.
+  interval: 5s
+  rules:
+  # Ein abgeschnittener oder ausgeschlossener Daemon hat einen alten Stand. Die Regeln verbund:… lassen ihn aus.
+  # Solange kein Daemon einen aktuellen Stand hat, behalten sie ihren letzten Wert.
+  - record: verbund:stale_daemon
+    expr: max by (instance) (verbund_state_current == 0 or verbund_quorum_held == 0)
+  - record: verbund:no_current_daemon
+    expr: absent(verbund_quorum_held unless on (instance) verbund:stale_daemon)
+  # Daemons der Version 0.4 nennen nur die Zahl der Fachverfahren.
+  - record: verbund:counted_alert
+    expr: >-
+      label_replace(verbund_awaited{for="failover"} > 0, "event", "decision-awaited", "", "")
+      or label_replace(verbund_workloads{state="nowhere"} > 0, "event", "nowhere", "", "")
+  - record: verbund:workload_alert
+    expr: >-
+      max by (event, organisation, workload, site, cluster) (verbund_workload_alert)
+      or max by (event) (verbund:counted_alert unless on (instance) verbund:stale_daemon unless on () verbund_state_current == 1)
+      or (verbund:workload_alert and on () verbund:no_current_daemon)
+  - record: verbund:workload_unwell
+    expr: >-
+      max by (state, organisation, workload) (verbund_workload_unwell unless on (instance) verbund:stale_daemon)
+      or max by (state) (verbund_workloads{state=~"failed|waiting|unknown"} > 0 unless on (instance) verbund:stale_daemon
+      unless on () verbund_state_current == 1)
+      or (verbund:workload_unwell and on () verbund:no_current_daemon)
+  - record: verbund:files_within_rpo
+    expr: >-
+      max by (organisation, workload) (verbund_files_within_rpo unless on (instance) verbund:stale_daemon)
+      or (verbund:files_within_rpo and on () verbund:no_current_daemon)
+  - record: verbund:site_lost
+    expr: >-
+      max by (site) (verbund_site_lost unless on (instance) verbund:stale_daemon)
+      or (verbund:site_lost and on () verbund:no_current_daemon)
+  - record: verbund:cluster_ready
+    expr: >-
+      max by (cluster, site) (verbund_cluster_ready unless on (instance) verbund:stale_daemon)
+      or (verbund:cluster_ready and on () verbund:no_current_daemon)
+  - record: verbund:cluster_silent_seconds
+    expr: >-
+      time() - max by (cluster, site) (verbund_cluster_measured_timestamp_seconds unless on (instance) verbund:stale_daemon)
+      or (verbund:cluster_silent_seconds and on () verbund:no_current_daemon)
+  - record: verbund:cluster_lease_missing
+    expr: >-
+      max by (cluster, site) (verbund_cluster_lease_missing unless on (instance) verbund:stale_daemon)
+      or (verbund:cluster_lease_missing and on () verbund:no_current_daemon)
+  - record: verbund:evidence_expiry
+    expr: >-
+      min by (evidence, subject) (verbund_evidence_expiry_timestamp_seconds unless on (instance) verbund:stale_daemon)
+      or (verbund:evidence_expiry and on () verbund:no_current_daemon)
+  - record: verbund:awaited
+    expr: >-
+      max by (for) (verbund_awaited unless on (instance) verbund:stale_daemon)
+      or (verbund:awaited and on () verbund:no_current_daemon)
+  # Diese Alarme haben das Label organisation. Was kürzer dauert als group_wait, meldet Alertmanager nicht.
+  - alert: VerbundDecisionAwaited
+    expr: verbund:workload_alert{event="decision-awaited"}
+    labels: {severity: page}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Der Failover wartet auf Ihre Entscheidung{{ with $labels.site }} (Standort {{ . }}){{ end }}.'
+      action: 'Dieser Befehl zeigt, was verloren gehen kann, und fragt dann: verbund failover {{ with $labels.site }}--site {{ . }}{{ else }}{{ or $labels.workload "NAME" }}{{ end }}'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: the failover waits for your decision{{ with $labels.site }} (site {{ . }}){{ end }}.'
+      action_en: 'This command shows what may be lost, and then asks you: verbund failover {{ with $labels.site }}--site {{ . }}{{ else }}{{ or $labels.workload "NAME" }}{{ end }}'
+  - alert: VerbundWorkloadStopped
+    expr: verbund:workload_alert{event="stopped"}
+    labels: {severity: page}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Keine Kopie läuft oder ist erreichbar{{ with $labels.site }} (Standort {{ . }}){{ end }}.'
+      action: 'Die Ursache und den nächsten Schritt zeigt: verbund status'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: no copy runs or can be reached{{ with $labels.site }} (site {{ . }}){{ end }}.'
+      action_en: 'For the cause and the next step, run: verbund status'
+  - alert: VerbundWorkloadNowhere
+    expr: verbund:workload_alert{event="nowhere"}
+    for: 2m
+    labels: {severity: page}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Kein Cluster hat eine aktive Kopie.'
+      action: 'Den Grund zeigt: verbund why {{ or $labels.workload "NAME" }}'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: no cluster has an active copy.'
+      action_en: 'For the reason, run: verbund why {{ or $labels.workload "NAME" }}'
+  - alert: VerbundFailedOver
+    expr: verbund:workload_alert{event="failed-over"}
+    labels: {severity: ticket}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Ein automatischer Failover hat stattgefunden{{ with $labels.site }} (weg vom Standort {{ . }}){{ end }}.'
+      action: 'Dauer und Datenverlust zeigt: verbund audit report --workload {{ or $labels.workload "NAME" }}'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: an automatic failover has happened{{ with $labels.site }} (away from the site {{ . }}){{ end }}.'
+      action_en: 'For its duration and the loss of data, run: verbund audit report --workload {{ or $labels.workload "NAME" }}'
+  - alert: VerbundSecretExposed
+    expr: verbund:workload_alert{event="secret-exposed"}
+    labels: {severity: page}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Ein ausgeschlossenes Mitglied kennt ein Geheimnis{{ with $labels.site }} (Standort {{ . }}){{ end }}.'
+      action: 'Was zu ersetzen ist und wie, zeigt: verbund audit report'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: an excluded member knows a secret{{ with $labels.site }} (site {{ . }}){{ end }}.'
+      action_en: 'To see what to replace and how, run: verbund audit report'
+  - alert: VerbundDrainWaits
+    expr: verbund:workload_alert{event="drain-waits"}
+    for: 5m
+    labels: {severity: ticket}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Eine Kopie liegt noch auf dem gesperrten Cluster {{ or $labels.cluster "CLUSTER" }}.'
+      action: 'Dieser Befehl verlegt Ihre Fachverfahren oder nennt das Hindernis: verbund cluster drain {{ or $labels.cluster "CLUSTER" }}'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: a copy is still on the cordoned cluster {{ or $labels.cluster "CLUSTER" }}.'
+      action_en: 'This command moves your workloads, or names the obstacle: verbund cluster drain {{ or $labels.cluster "CLUSTER" }}'
+  - alert: VerbundWorkloadUnwell
+    expr: verbund:workload_unwell unless on (organisation, workload) verbund:workload_alert{event=~"decision-awaited|stopped", organisation!=""}
+    for: 30m
+    labels: {severity: ticket}
+    annotations:
+      summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Der Zustand ist nicht wie gewünscht ({{ $labels.state }}).'
+      action: 'Den Grund zeigen verbund why {{ or $labels.workload "NAME" }} und verbund logs {{ or $labels.workload "NAME" }}'
+      summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: the state is not as wanted ({{ $labels.state }}).'
+      action_en: 'For the reason, run verbund why {{ or $labels.workload "NAME" }} and verbund logs {{ or $labels.workload "NAME" }}'
 - name: verbund
   rules:
   - alert: VerbundDaemonDown
@@ -40,7 +154,7 @@ groups:
       summary_en: "{{ $labels.instance }} reaches no leader with a majority: nothing can be changed there."
       action_en: "verbund status shows which sites are missing. Start them, or restore the connection to them. If they are lost permanently: verbund federation recover --dry-run."
   - alert: VerbundNoSpareVoter
-    expr: min(verbund_quorum_spare) == 0 and max(verbund_voters) >= 3
+    expr: min(verbund_quorum_spare unless on (instance) verbund:stale_daemon) == 0 and max(verbund_voters) >= 3
     for: 10m
     labels: {severity: page}
     annotations:
@@ -49,7 +163,7 @@ groups:
       summary_en: "If one more voter is lost, nothing can be changed."
       action_en: "verbund status shows which node is missing. Start it again. If it is lost permanently: verbund node replace NODE."
   - alert: VerbundSiteLost
-    expr: max by (site) (verbund_site_lost) == 1
+    expr: verbund:site_lost == 1
     for: 1m
     labels: {severity: page}
     annotations:
@@ -128,17 +242,8 @@ groups:
       action_en: "verbund federation upgrade --dry-run shows which nodes are older. Update them."
 - name: verbund-workloads
   rules:
-  - alert: VerbundDecisionAwaited
-    expr: max(verbund_awaited{for="failover"}) > 0
-    labels: {severity: page}
-    annotations:
-      summary: "{{ $value }} Fachverfahren stehen, bis ein Mensch über den Failover entscheidet."
-      action: "verbund status zeigt, welche es sind und was verloren gehen kann. Den Failover startet: verbund failover NAME."
-      summary_en: "{{ $value }} workloads are down until a person decides about the failover."
-      action_en: "verbund status shows which ones, and what may be lost. To fail over: verbund failover NAME."
   - alert: VerbundClusterWithoutLease
-    # Ein Standort ohne Quorum erfährt nicht, dass die Fachverfahren umgezogen sind. Für ihn gilt VerbundNoQuorum.
-    expr: max by (cluster, site) (verbund_cluster_lease_missing == 1 and on (instance) verbund_quorum_held == 1)
+    expr: verbund:cluster_lease_missing == 1
     for: 30s
     labels: {severity: page}
     annotations:
@@ -146,26 +251,8 @@ groups:
       action: "verbund status nennt die Fachverfahren und sagt, was zu tun ist (Alarm no-lease)."
       summary_en: "The cluster {{ $labels.cluster }} ({{ $labels.site }}) holds no lease. Its exclusive workloads must stop there."
       action_en: "verbund status names the workloads, and says what to do (alarm no-lease)."
-  - alert: VerbundWorkloadNowhere
-    expr: max(verbund_workloads{state="nowhere"}) > 0
-    for: 2m
-    labels: {severity: page}
-    annotations:
-      summary: "{{ $value }} Fachverfahren laufen nirgends."
-      action: "verbund status zeigt, welche es sind; verbund why NAME zeigt, warum kein Cluster passt."
-      summary_en: "{{ $value }} workloads do not run anywhere."
-      action_en: "verbund status shows which ones; verbund why NAME shows why no cluster fits."
-  - alert: VerbundWorkloadUnwell
-    expr: max by (state) (verbund_workloads{state=~"failed|waiting|unknown"}) > 0
-    for: 30m
-    labels: {severity: ticket}
-    annotations:
-      summary: "{{ $value }} Fachverfahren laufen nicht wie gewünscht ({{ $labels.state }})."
-      action: "verbund status zeigt, welche es sind. Den Grund zeigen verbund why NAME und verbund logs NAME."
-      summary_en: "{{ $value }} workloads do not run as wanted ({{ $labels.state }})."
-      action_en: "verbund status shows which ones. For the reason: verbund why NAME and verbund logs NAME."
   - alert: VerbundFilesOutsideRpo
-    expr: max by (workload) (verbund_files_within_rpo) == 0
+    expr: verbund:files_within_rpo == 0
     for: 15m
     labels: {severity: ticket}
     annotations:
@@ -174,7 +261,7 @@ groups:
       summary_en: "The standby of {{ $labels.workload }} has no copy of the files within the RPO. A failover needs a person."
       action_en: "verbund describe standby {{ $labels.workload }} names the cause, and says what to do."
   - alert: VerbundClusterNotReady
-    expr: max by (cluster, site) (verbund_cluster_ready) == 0
+    expr: verbund:cluster_ready == 0
     for: 5m
     labels: {severity: page}
     annotations:
@@ -183,7 +270,7 @@ groups:
       summary_en: "The cluster {{ $labels.cluster }} ({{ $labels.site }}) does not run any pods."
       action_en: "For the reason: verbund describe cluster {{ $labels.cluster }}."
   - alert: VerbundClusterSilent
-    expr: time() - max by (cluster, site) (verbund_cluster_measured_timestamp_seconds) > 600
+    expr: verbund:cluster_silent_seconds > 600
     for: 1m
     labels: {severity: page}
     annotations:
@@ -192,7 +279,7 @@ groups:
       summary_en: "The agent of the cluster {{ $labels.cluster }} ({{ $labels.site }}) has not reported for more than ten minutes."
       action_en: "kubectl -n verbund-system get pods shows whether it runs. If it does, check its connection to the site's daemon (listen.agents)."
   - alert: VerbundEvidenceEnds
-    expr: min by (evidence, subject) (verbund_evidence_expiry_timestamp_seconds) - time() < 30 * 86400
+    expr: verbund:evidence_expiry - time() < 30 * 86400
     labels: {severity: ticket}
     annotations:
       summary: "Der Nachweis {{ $labels.evidence }} für {{ $labels.subject }} läuft in weniger als 30 Tagen ab oder ist abgelaufen."
@@ -209,7 +296,7 @@ groups:
       summary_en: "{{ $labels.subject }} does not keep binding rules of the federation. Its evidence ends within a week."
       action_en: "verbund check --cluster or --site names the rules, and what to do."
   - alert: VerbundApprovalsAwaited
-    expr: max by (for) (verbund_awaited{for!="failover"}) > 0
+    expr: verbund:awaited{for!="failover"} > 0
     for: 1d
     labels: {severity: ticket}
     annotations:

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "in tests a failure is the message")]
 
 mod agent_certificates;
+mod alerts;
 mod audit_export;
 mod backup_recovery;
 mod client_traffic;

@@ -55,7 +55,7 @@ impl Caller {
 }
 
 /// Answers each request with a ticket number, and passes it on.
-fn receiver(port: u16) -> Result<mpsc::Receiver<Message>> {
+pub fn receiver(port: u16) -> Result<mpsc::Receiver<Message>> {
     let (listener, (sender, received)) = (TcpListener::bind(("127.0.0.1", port))?, mpsc::channel());
     std::thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {

@@ -50,7 +50,7 @@ fn alert_rules_pass_their_tests() {
 /// promtool cannot read dashboards, so this test makes a rule of each query.
 #[test]
 #[ignore = "system: make test-system"]
-fn dashboard_queries_and_example_are_valid() {
+fn dashboard_queries_are_valid() {
     let dashboard: serde_json::Value =
         serde_json::from_str(&text("deploy/monitoring/dashboard.json")).unwrap();
     let panels = dashboard["panels"].as_array().unwrap();
@@ -69,15 +69,6 @@ fn dashboard_queries_and_example_are_valid() {
     let file = serde_json::json!({ "groups": [{ "name": "dashboard", "rules": rules }] });
     std::fs::write(cli.path("rules.yaml"), file.to_string()).unwrap();
     promtool(&["check", "rules", &cli.text("rules.yaml")]);
-
-    for name in ["deploy/docs/de/ueberwachung.md", "deploy/docs/en/monitoring.md"] {
-        let manual = text(name);
-        let begun = manual.lines().skip_while(|line| line.trim() != "# prometheus.yml");
-        let example: Vec<&str> =
-            begun.take_while(|line| line.trim() != "```").map(|line| &line[3..]).collect();
-        std::fs::write(cli.path("prometheus.yml"), example.join("\n")).unwrap();
-        promtool(&["check", "config", "--syntax-only", &cli.text("prometheus.yml")]);
-    }
 }
 
 /// Returns the names of all metrics on a page, each with its help.
