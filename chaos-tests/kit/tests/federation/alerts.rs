@@ -128,6 +128,7 @@ fn expect_one_mail(monitoring: &Monitoring) -> Result<()> {
 
     let count = |text: &str| mail.text.matches(text).count();
     ensure!(count("wartet auf Ihre Entscheidung (Standort s1)") == ASKING, "{}", mail.text);
+    ensure!(count("[Verbund]_Bitte_entscheiden:") == 1, "{}", mail.text);
     for command in ["failover --site s1", "audit report --workload guarded", "--workload web"] {
         ensure!(count(command) == 1, "{command}: {}", mail.text);
     }

@@ -20,7 +20,7 @@ const EXAMPLES: [&str; 3] = ["mitte", "nord", "sued"];
 #[derive(Clone, Debug)]
 pub struct Mail {
     pub to: String,
-    /// Headers and body, decoded.
+    /// The headers, and the decoded body.
     pub text: String,
 }
 
@@ -183,7 +183,9 @@ fn receive(mut stream: &TcpStream, mails: &Mutex<Vec<Mail>>) -> Result<()> {
         } else if line == "DATA" {
             stream.write_all(b"354 continue\r\n")?;
             let data = lines.by_ref().map_while(Result::ok).take_while(|line| line != ".");
-            let text = decoded(&data.collect::<Vec<_>>().join("\n"));
+            let data = data.collect::<Vec<_>>().join("\n").replace("\n..", "\n.");
+            let (headers, body) = data.split_once("\n\n").context("a mail without a body")?;
+            let text = format!("{headers}\n\n{}", decoded(body));
             mails.lock().extend(recipients.drain(..).map(|to| Mail { to, text: text.clone() }));
         }
         stream.write_all(if line == "QUIT" { b"221 bye\r\n" } else { b"250 okay\r\n" })?;
