@@ -1,23 +1,62 @@
 //! The daemon's log, as text or JSON on standard error, where systemd and containers collect it.
 
-use tracing_subscriber::filter::{LevelFilter, Targets};
+use std::fmt;
+
+use tracing::field::Field;
+use tracing::{Event, Metadata, Subscriber};
+use tracing_subscriber::filter::{FilterExt as _, LevelFilter, Targets};
+use tracing_subscriber::layer::{Context, Filter};
 use tracing_subscriber::prelude::*;
 
 use verbund_config::{Log, LogFormat};
 
 /// Sets up logging. Only the first call has an effect.
 pub fn init(log: Log) {
-    let targets = targets(LevelFilter::from_level(log.level.filter()));
+    let filter = filter(LevelFilter::from_level(log.level.filter()));
     let layer = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
     let registry = tracing_subscriber::registry();
     let set = match log.format {
-        LogFormat::Text => registry.with(layer.with_ansi(false).with_filter(targets)).try_init(),
+        LogFormat::Text => registry.with(layer.with_ansi(false).with_filter(filter)).try_init(),
         LogFormat::Json => {
-            registry.with(layer.json().flatten_event(true).with_filter(targets)).try_init()
+            registry.with(layer.json().flatten_event(true).with_filter(filter)).try_init()
         }
     };
     // A subscriber that already exists is kept.
     drop(set);
+}
+
+fn filter<S: Subscriber>(level: LevelFilter) -> impl Filter<S> {
+    targets(level).and(AbandonedQuestions { are_logged: level > LevelFilter::INFO })
+}
+
+/// openraft logs an error if it answers `with_raft_state` after the caller has stopped waiting, as
+/// it does when a peer's request times out. Nothing is lost, and nothing is to be done.
+struct AbandonedQuestions {
+    are_logged: bool,
+}
+
+impl<S> Filter<S> for AbandonedQuestions {
+    fn enabled(&self, _: &Metadata<'_>, _: &Context<'_, S>) -> bool {
+        true
+    }
+
+    fn callsite_enabled(&self, _: &'static Metadata<'static>) -> tracing::subscriber::Interest {
+        tracing::subscriber::Interest::always()
+    }
+
+    fn max_level_hint(&self) -> Option<LevelFilter> {
+        Some(LevelFilter::TRACE)
+    }
+
+    fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
+        let mut is_abandoned = false;
+        if !self.are_logged && event.metadata().target() == "openraft::raft" {
+            event.record(&mut |_: &Field, value: &dyn fmt::Debug| {
+                is_abandoned |= format!("{value:?}").ends_with("to-Raft tx send error");
+            });
+        }
+        !is_abandoned
+    }
 }
 
 /// Returns what is logged at this level.
@@ -40,9 +79,36 @@ fn targets(level: LevelFilter) -> Targets {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
     use tracing::Level;
 
     use super::*;
+
+    struct Count(Arc<AtomicUsize>);
+
+    impl<S: Subscriber> tracing_subscriber::Layer<S> for Count {
+        fn on_event(&self, _: &Event<'_>, _: Context<'_, S>) {
+            self.0.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    #[test]
+    fn abandoned_question_to_raft_is_logged_only_for_debugging() {
+        let logged = |level, message: &str| {
+            let count = Arc::new(AtomicUsize::new(0));
+            let layer = Count(Arc::clone(&count)).with_filter(filter(level));
+            tracing::subscriber::with_default(tracing_subscriber::registry().with(layer), || {
+                tracing::error!(target: "openraft::raft", "with_raft_state: {message}");
+            });
+            count.load(Ordering::Relaxed)
+        };
+
+        assert_eq!(logged(LevelFilter::INFO, "to-Raft tx send error"), 0);
+        assert_eq!(logged(LevelFilter::DEBUG, "to-Raft tx send error"), 1);
+        assert_eq!(logged(LevelFilter::INFO, "rx recv error"), 1);
+    }
 
     #[test]
     fn failed_requests_to_an_api_server_are_logged_by_the_agent_alone() {
