@@ -15,11 +15,11 @@ use verbund_texts::t;
 use verbund_tls::Pin;
 
 use super::read::escape;
-use super::{ApiError, Client, Http, Routes, from_resource};
+use super::{ApiError, Client, Http, from_resource};
 use crate::context::Context;
 use crate::failure::Failure;
 
-const LIVE: &str = "/v1/directives/live";
+pub const LIVE: &str = "/v1/directives/live";
 
 /// One site of the context, asked without a certificate.
 pub struct SiteEndpoint {
@@ -66,7 +66,7 @@ impl SiteEndpoint {
 }
 
 impl Client {
-    /// Returns every site of the context, each with a connection of its own.
+    /// Returns every site of the context that is not excluded, each with a connection of its own.
     #[must_use]
     pub fn endpoints(&self) -> Vec<SiteEndpoint> {
         let each = self.routes.each();
@@ -82,9 +82,10 @@ impl Client {
         for NewRoot { site, certificate, .. } in roots {
             let (pin, addresses) =
                 (Pin::of_certificate(&certificate.0)?.0, self.context.last_addresses(site));
-            let routes = Routes::pinned(&Context { pin, addresses, ..self.context.clone() });
-
             let site = Some(site.clone());
+            let context = Context { pin, addresses, ..self.context.clone() };
+            let routes = self.routes.pinned(&context, site.clone());
+
             all.retain(|other| other.site != site);
             all.push(SiteEndpoint { site, http: Http::new(Arc::new(routes), None) });
         }

@@ -23,6 +23,9 @@ pub enum ApiError {
     /// request, and waiting does not help.
     #[error("{0}")]
     Clocks(String),
+    /// Every site that could be asked is excluded. The server has not received the request.
+    #[error("{text}")]
+    Excluded { text: String, remedy: String },
     /// The connection broke. The server may have received the whole request.
     #[error("{0}")]
     Broken(String),
@@ -67,7 +70,11 @@ impl ApiError {
         use ProblemKind::{Busy, NoLeader, NoQuorum, OutcomeUnknown, Starting, Stopping, Timeout};
         match self {
             Self::Unreachable(_) | Self::Broken(_) => true,
-            Self::Odd(_) | Self::Large | Self::Stranger(_) | Self::Clocks(_) => false,
+            Self::Odd(_)
+            | Self::Large
+            | Self::Stranger(_)
+            | Self::Clocks(_)
+            | Self::Excluded { .. } => false,
             Self::Problem(_) => {
                 matches!(
                     self.kind(),
@@ -112,6 +119,7 @@ impl ApiError {
             Self::Unreachable(_) | Self::Broken(_) => Some(t!("client-unreachable-remedy")),
             Self::Stranger(_) => Some(t!("client-stranger-remedy")),
             Self::Clocks(_) => Some(t!("client-clocks-remedy")),
+            Self::Excluded { remedy, .. } => Some(remedy.clone()),
             Self::Odd(_) | Self::Large => Some(t!("client-odd-remedy")),
             Self::Problem(problem) => match &problem.refusal {
                 Some(refusal) => of_refusal(refusal),

@@ -1,5 +1,7 @@
-//! An HTTP/2 connection to the first site that answers. It is replaced when it breaks.
+//! An HTTP/2 connection to the first site that answers. It is replaced when it breaks. Every
+//! request of a client passes here, and none reaches a site that is known to be excluded.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,14 +10,16 @@ use ::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response};
 use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http2::SendRequest;
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper::rt::Executor;
+use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::sync::{Mutex, watch};
 use verbund_api::{PROBLEM_TYPE, ProblemDocument};
 use verbund_model::SiteName;
 use verbund_texts::{Lang, t};
-use verbund_tls::{Alpn, Dialer, LiveIdentity};
+use verbund_tls::{Alpn, Dialer, LiveIdentity, PeerConnection};
 
 use super::error::ApiError;
+use super::exclusions::Exclusions;
 use super::routes::Routes;
 
 /// Maximum size of an answer that is read into memory, in bytes.
@@ -39,14 +43,59 @@ pub struct Http {
 
 /// A connection to the site with the number `at`.
 #[derive(Clone)]
-struct Connection {
+pub struct Connection {
     at: usize,
+    site: SiteName,
+    /// The timeout for reads.
+    timeout: Duration,
     sender: SendRequest<Full<Bytes>>,
     /// The reason why the connection broke, if it did.
     fault: watch::Receiver<Option<String>>,
 }
 
+/// Runs the tasks of a connection until its site is excluded. That also ends its open streams.
+#[derive(Clone)]
+struct UntilExcluded(Arc<Exclusions>, SiteName);
+
+impl<F: Future<Output: Send> + Send + 'static> Executor<F> for UntilExcluded {
+    fn execute(&self, task: F) {
+        let Self(exclusions, site) = self.clone();
+        tokio::spawn(async move {
+            tokio::select! {
+                biased;
+                () = exclusions.until(std::slice::from_ref(&site)) => {}
+                _ = task => {}
+            }
+        });
+    }
+}
+
 impl Connection {
+    /// Returns the body of a successful answer, or `None` for any other answer.
+    pub async fn get(&self, path: &str) -> Result<Option<Bytes>, ApiError> {
+        let request = request(Method::GET, path, &[], Bytes::new())?;
+        let response = self.clone().send(request, self.timeout).await?;
+        if !response.status().is_success() {
+            return Ok(None);
+        }
+
+        let body = Limited::new(response.into_body(), MAX_ANSWER).collect();
+        let body = tokio::time::timeout(self.timeout, body).await.ok().and_then(Result::ok);
+        Ok(body.map(|body| body.to_bytes()))
+    }
+
+    async fn send(
+        mut self,
+        request: Request<Full<Bytes>>,
+        timeout: Duration,
+    ) -> Result<Response<Incoming>, ApiError> {
+        match tokio::time::timeout(timeout, self.sender.send_request(request)).await {
+            Ok(Ok(response)) => Ok(response),
+            Ok(Err(error)) => Err(self.error(&error).await),
+            Err(_) => Err(ApiError::Broken(t!("client-deadline", seconds = timeout.as_secs()))),
+        }
+    }
+
     /// Returns the error for a request without an answer. If the request was never sent, its own
     /// error only reports that the connection is closed. So this waits for the reason. For example,
     /// a site refuses a client certificate only right after the handshake.
@@ -89,7 +138,8 @@ impl Http {
         connection.as_ref().and_then(|connection| self.routes.site(connection.at))
     }
 
-    /// Sends a request and returns the response. Fails unless the response is a success.
+    /// Sends a request and returns the response. Fails unless the response is a success. Its
+    /// extensions contain the name of the site.
     pub async fn send(
         &self,
         method: Method,
@@ -97,12 +147,12 @@ impl Http {
         headers: &[(HeaderName, &str)],
         body: Bytes,
     ) -> Result<Response<Incoming>, ApiError> {
-        let timeout = if self.routes.has_others() && method == Method::GET {
-            READ_TIMEOUT
-        } else {
-            Duration::MAX
-        };
+        let timeout = if method == Method::GET { self.read_timeout() } else { Duration::MAX };
         self.send_within(method, path, headers, body, timeout).await
+    }
+
+    fn read_timeout(&self) -> Duration {
+        if self.routes.has_others() { READ_TIMEOUT } else { Duration::MAX }
     }
 
     /// Like [`Http::send`], with a timeout. After it, the next request uses a new connection.
@@ -114,39 +164,26 @@ impl Http {
         body: Bytes,
         timeout: Duration,
     ) -> Result<Response<Incoming>, ApiError> {
-        let mut connection = self.connection().await?;
+        let connection = self.connection().await?;
+        let site = connection.site.clone();
 
-        let mut request = Request::builder()
-            .method(method)
-            .uri(format!("https://{HOST}{path}"))
-            .header(verbund_api::wire::VERBUND_FORMAT, verbund_machine::FORMAT)
-            .header(ACCEPT, "application/json, */*;q=0.1");
-        let language =
-            if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
-        request = request.header(ACCEPT_LANGUAGE, language);
-        for (name, value) in headers {
-            request = request.header(name, *value);
+        let mut response =
+            match connection.send(request(method, path, headers, body)?, timeout).await {
+                Ok(response) => response,
+                Err(error) => {
+                    self.forget().await;
+                    return Err(error);
+                }
+            };
+        if !response.status().is_success() {
+            return Err(self.problem(response).await);
         }
-        let request = request.body(Full::new(body)).map_err(|e| ApiError::Odd(e.to_string()))?;
 
-        let response = match tokio::time::timeout(timeout, connection.sender.send_request(request))
-            .await
-        {
-            Ok(Ok(response)) => response,
-            Err(_) => {
-                self.forget().await;
-                return Err(ApiError::Broken(t!("client-deadline", seconds = timeout.as_secs())));
-            }
-            Ok(Err(error)) => {
-                self.forget().await;
-                return Err(connection.error(&error).await);
-            }
-        };
-
-        if response.status().is_success() {
-            return Ok(response);
+        if self.identity.is_some() {
+            self.routes.note_answer(&site);
         }
-        Err(self.problem(response).await)
+        response.extensions_mut().insert(site);
+        Ok(response)
     }
 
     /// Sends a request whose answer is JSON. Returns its headers and the value.
@@ -207,22 +244,56 @@ impl Http {
         }
     }
 
-    async fn connection(&self) -> Result<Connection, ApiError> {
-        let mut connection = self.connection.lock().await;
-        if let Some(open) = connection.as_ref().filter(|connection| !connection.sender.is_closed())
-        {
-            return Ok(open.clone());
+    /// Returns a connection to a site that is not excluded. Before a new one is used for reading,
+    /// its site is asked for exclusions.
+    pub(crate) async fn connection(&self) -> Result<Connection, ApiError> {
+        let (mut connection, exclusions) = (self.connection.lock().await, self.routes.exclusions());
+        let is_usable =
+            |open: &Connection| !open.sender.is_closed() && exclusions.get(&open.site).is_none();
+        if let Some(open) = connection.clone().filter(is_usable) {
+            return Ok(open);
         }
 
         let dial = |addresses: Vec<_>, pinned| async move {
             self.dialer.dial_pinned(&addresses, &pinned, Alpn::H2, self.identity.as_ref()).await
         };
-        let (at, line) = self.routes.race(dial).await?;
-        if let Some(peer) = line.peer() {
-            self.routes.note_site(at, &peer.id.trust_domain.site);
-        }
+        let mut found = BTreeMap::new();
+        loop {
+            let (at, line) = self.routes.race(&found, dial).await?;
+            let site = self.name(at, &line)?;
+            let opened = match exclusions.get(&site) {
+                Some(exclusion) => Err(self.routes.refusal(&exclusion)),
+                None => self.open(at, site.clone(), line).await,
+            };
 
-        let handshake = hyper::client::conn::http2::Builder::new(TokioExecutor::new())
+            let Some(exclusion) = exclusions.get(&site) else {
+                return Ok(connection.insert(opened?).clone());
+            };
+            found.insert(at, exclusion);
+        }
+    }
+
+    /// Returns the name of the site at the other end.
+    fn name(&self, at: usize, line: &PeerConnection) -> Result<SiteName, ApiError> {
+        let peer = line.peer().ok_or_else(|| ApiError::Odd("no certificate".to_owned()))?;
+        let site = &peer.id.trust_domain.site;
+        self.routes.note_site(at, site);
+        Ok(if self.routes.is_own(at) {
+            self.routes.exclusions().name_own(site)
+        } else {
+            site.clone()
+        })
+    }
+
+    async fn open(
+        &self,
+        at: usize,
+        site: SiteName,
+        line: PeerConnection,
+    ) -> Result<Connection, ApiError> {
+        let exclusions = self.routes.exclusions();
+        let tasks = UntilExcluded(Arc::clone(exclusions), site.clone());
+        let handshake = hyper::client::conn::http2::Builder::new(tasks.clone())
             .timer(TokioTimer::new())
             .keep_alive_interval(Duration::from_secs(10))
             .keep_alive_timeout(Duration::from_secs(10))
@@ -232,14 +303,35 @@ impl Http {
 
         let (broken, fault) = watch::channel(None);
         // The task ends with the connection.
-        tokio::spawn(async move {
+        tasks.execute(async move {
             if let Err(error) = driver.await {
                 broken.send_replace(Some(crate::failure::chain(&error)));
             }
         });
 
-        let made = Connection { at, sender, fault };
-        *connection = Some(made.clone());
+        let made = Connection { at, site, timeout: self.read_timeout(), sender, fault };
+        if self.identity.is_some() {
+            exclusions.ask(&made, (!self.routes.is_own(at)).then_some(&made.site)).await?;
+        }
         Ok(made)
     }
+}
+
+fn request(
+    method: Method,
+    path: &str,
+    headers: &[(HeaderName, &str)],
+    body: Bytes,
+) -> Result<Request<Full<Bytes>>, ApiError> {
+    let language = if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
+    let mut request = Request::builder()
+        .method(method)
+        .uri(format!("https://{HOST}{path}"))
+        .header(verbund_api::wire::VERBUND_FORMAT, verbund_machine::FORMAT)
+        .header(ACCEPT, "application/json, */*;q=0.1")
+        .header(ACCEPT_LANGUAGE, language);
+    for (name, value) in headers {
+        request = request.header(name, *value);
+    }
+    request.body(Full::new(body)).map_err(|e| ApiError::Odd(e.to_string()))
 }

@@ -49,7 +49,15 @@ impl Client {
 
     /// Like [`Client::keep_learning`], for a process that runs for a long time. It uses the sites at
     /// once, even if the context's file cannot be written, and repeats an attempt that has failed.
+    /// It also learns of exclusions.
     pub async fn follow_sites(&self) -> Infallible {
+        tokio::select! {
+            never = self.follow_directory() => never,
+            never = self.follow_exclusions() => never,
+        }
+    }
+
+    async fn follow_directory(&self) -> Infallible {
         let (mut context, mut has_learned) = (self.context.clone(), false);
 
         loop {
@@ -80,8 +88,9 @@ impl Client {
         identity: Arc<LiveIdentity>,
         timeout: Duration,
     ) -> Option<Context> {
+        let routes = Arc::new(self.routes.pinned(context, None));
         let (learned, moved) =
-            tokio::time::timeout(timeout, learn(context, identity)).await.ok()?.ok()?;
+            tokio::time::timeout(timeout, learn(context, routes, identity)).await.ok()?.ok()?;
         let update = |known: &mut Context| {
             known.learn(context, learned.clone());
             let follows = moved.as_ref().filter(|_| known.pin == context.pin);
@@ -107,9 +116,9 @@ impl Client {
 
 async fn learn(
     context: &Context,
+    routes: Arc<Routes>,
     identity: Arc<LiveIdentity>,
 ) -> Result<(Learned, Option<Moved>), Failure> {
-    let routes = Arc::new(Routes::pinned(context));
     let http = Http::new(Arc::clone(&routes), Some(identity));
 
     let (federations, index) = all(&http, Kind::Federation).await?;
@@ -144,6 +153,7 @@ async fn learn(
     }
 
     let coordinators = &federation.coordinators;
+    routes.exclusions().note_coordinators(coordinators);
     let needed = Some(Needed { version: coordinators.version, threshold: coordinators.threshold });
     Ok((Learned { index, time: now(), sites: others, needed }, moved))
 }

@@ -6,10 +6,12 @@
 //! **Never in this crate**: names of commands, tables, questions to users.
 
 mod author;
+mod clock;
 pub mod context;
 mod crypto;
 mod directives;
 mod error;
+mod exclusions;
 pub mod exit;
 pub mod failure;
 mod hint;
@@ -39,8 +41,11 @@ use std::time::Duration;
 
 use author::known_author;
 pub use author::{open_author, sign_directive};
+use clock::Clocks;
 pub use directives::SiteEndpoint;
 pub use error::ApiError;
+pub use exclusions::Exclusion;
+use exclusions::Exclusions;
 use http::Http;
 use login::Login;
 pub use pending::Pending;
@@ -81,6 +86,7 @@ pub struct Client {
     own_session: Option<Arc<Mutex<Option<Session>>>>,
     /// The latest log format that is known to be switched on.
     format: Arc<AtomicU32>,
+    clocks: Arc<Clocks>,
 }
 
 /// The variable with the ID token of a pipeline's job.
@@ -111,7 +117,8 @@ impl Client {
     #[must_use]
     pub fn new(name: &str, context: Context, paths: Paths, settings: Settings) -> Self {
         let Settings { passphrase, deadline, consistency } = settings;
-        let routes = Arc::new(Routes::of(&context, now()));
+        let exclusions = Arc::new(Exclusions::of(name, &context, &paths));
+        let routes = Arc::new(Routes::of(&context, now(), exclusions));
         let (deadline, unreachable_deadline) =
             (deadline.unwrap_or(DEADLINE), deadline.unwrap_or(UNREACHABLE_DEADLINE));
         let name = name.to_owned();
@@ -130,6 +137,7 @@ impl Client {
             login: Arc::default(),
             own_session: None,
             format: Arc::default(),
+            clocks: Arc::default(),
         }
     }
 

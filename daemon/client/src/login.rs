@@ -24,7 +24,7 @@ use verbund_tls::LiveIdentity;
 use zeroize::Zeroizing;
 
 use super::read::{is_refused_certificate, is_refused_handshake};
-use super::{ApiError, Client, Http};
+use super::{ApiError, Client, Http, Routes};
 use crate::failure::Failure;
 use crate::files;
 
@@ -183,7 +183,7 @@ impl Client {
     }
 
     async fn login(&self) -> Result<Arc<LiveIdentity>, Failure> {
-        let cached = Arc::new(self.certify().await?);
+        let cached = Arc::new(self.certify(&self.routes).await?);
         let identity = identity(&cached)?;
         if let Some(path) = self.certificate_file()? {
             // If the cache cannot be written, the next command logs in again.
@@ -196,13 +196,21 @@ impl Client {
     /// Requests a separate certificate for another program. Returns its chain and key in PEM, and
     /// when it expires. Fails if the site does not issue one.
     pub async fn certificate(&self) -> Result<(Zeroizing<String>, Millis), Failure> {
-        let cached = self.certify().await?;
+        let cached = self.certify(&self.routes).await?;
         let key = Zeroizing::new(pem("PRIVATE KEY", &certificate_key(&cached)?.to_pkcs8()?));
         Ok((Zeroizing::new(format!("{}\n{}", cached.chain.trim_end(), *key)), cached.not_after))
     }
 
+    /// Requests a separate certificate from certain sites, and does not store it.
+    pub(super) async fn identity_from(
+        &self,
+        routes: &Arc<Routes>,
+    ) -> Result<Arc<LiveIdentity>, Failure> {
+        identity(&self.certify(routes).await?)
+    }
+
     /// Requests a certificate for a new key.
-    async fn certify(&self) -> Result<CachedLogin, Failure> {
+    async fn certify(&self, routes: &Arc<Routes>) -> Result<CachedLogin, Failure> {
         let author = self.author().await?;
         let key = SoftwareKey::generate(Algorithm::P256)?;
         let csr = pem("CERTIFICATE REQUEST", &csr_for_leaf(&key)?);
@@ -210,7 +218,7 @@ impl Client {
             super::author::sign_login(author, self.context.federation, super::write::now(), csr)?;
         let body = serde_json::to_vec(&request)?;
 
-        let anonymous = Http::new(Arc::clone(&self.routes), None);
+        let anonymous = Http::new(Arc::clone(routes), None);
         let issued = self.until_deadline(|| async {
             let content = Some(("application/json", body.clone().into()));
             let issued = anonymous

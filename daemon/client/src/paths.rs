@@ -75,6 +75,12 @@ impl Paths {
         self.state.join("sealed")
     }
 
+    /// Returns the directory for the exclusions that clients have learned.
+    #[must_use]
+    pub fn exclusions(&self) -> PathBuf {
+        self.state.join("exclusions")
+    }
+
     /// Returns the directory for the keys of jobs that have signed in.
     #[must_use]
     pub fn sign_ins(&self) -> PathBuf {

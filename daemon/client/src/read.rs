@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ::http::header::CONTENT_LENGTH;
 use ::http::{HeaderMap, Method};
+use futures::future::join_all;
 use futures::{StreamExt as _, TryStreamExt as _};
 use serde::de::DeserializeOwned;
 use verbund_api::port::Consistency;
@@ -19,7 +20,7 @@ use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
 use super::routes::Routes;
-use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, RETRY_DELAYS};
+use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, RETRY_DELAYS, now};
 use crate::failure::Failure;
 
 /// This many resources always fit into one answer, because each was signed in an envelope of at
@@ -251,34 +252,72 @@ impl Client {
     }
 
     async fn status_at(&self, path: &str) -> Result<Status, Failure> {
+        let asked = now();
         let read = self.read::<Status>(path).await?;
         let status = read
             .map(|read| read.value)
             .map_err(|error| error.failure(t!("client-reading-status")))?;
+        self.clocks.note(&status, asked);
+
         if status.quorum.held {
             self.reader().await?.note_proof().await;
         }
         Ok(status)
     }
 
+    /// Returns the status of the site that answers, and those of the others. None comes from a site
+    /// that one of them proves to be excluded.
+    pub async fn statuses(&self) -> Result<(Status, Vec<Status>), Failure> {
+        let status = self.status().await?;
+        let known = self.exclusions();
+
+        let (others, refusing) = self.ask_others(&status.site).await;
+        join_all(refusing.iter().map(|site| self.log_in_and_ask(site, true))).await;
+        if self.exclusions() == known {
+            return Ok((status, others));
+        }
+
+        let status = self.status().await?;
+        let others = self.other_statuses(&status.site).await;
+        Ok((status, others))
+    }
+
     /// Returns the statuses of the context's other sites, if they answer at once. Some problems of
     /// a node are only known to that node.
     pub async fn other_statuses(&self, answered: &SiteName) -> Vec<Status> {
-        let Ok(Some(identity)) = self.cached_identity() else { return Vec::new() };
+        self.ask_others(answered).await.0
+    }
+
+    /// Also returns the sites that refuse our certificate.
+    async fn ask_others(&self, answered: &SiteName) -> (Vec<Status>, Vec<Arc<Routes>>) {
+        let Ok(Some(identity)) = self.cached_identity() else { return Default::default() };
         let ask = async |name: Option<SiteName>, routes: Routes| {
-            let http = Http::new(Arc::new(routes), Some(identity.clone()));
-            let asked = http.json::<Status>(Method::GET, WITH_DELAYS, None);
-            let status = tokio::time::timeout(OTHER_SITES_TIMEOUT, asked).await.ok()?.ok()?.1;
-            // A site must not report under the name of another.
-            name.is_none_or(|name| name == status.site).then_some(status)
+            let (routes, asked) = (Arc::new(routes), now());
+            let http = Http::new(Arc::clone(&routes), Some(identity.clone()));
+            let answer = http.json::<Status>(Method::GET, WITH_DELAYS, None);
+
+            match tokio::time::timeout(OTHER_SITES_TIMEOUT, answer).await.ok()? {
+                // A site must not report under the name of another.
+                Ok((_, status)) if name.is_none_or(|name| name == status.site) => {
+                    self.clocks.note(&status, asked);
+                    Some(Ok(status))
+                }
+                Err(error) if is_refused_certificate(&error) => Some(Err(routes)),
+                _ => None,
+            }
         };
+
         let each = self.routes.each().into_iter().map(|(name, routes)| ask(name, routes));
-        let mut all: BTreeMap<SiteName, Status> = BTreeMap::new();
-        for status in futures::future::join_all(each).await.into_iter().flatten() {
-            all.insert(status.site.clone(), status);
+        let (mut all, mut refusing) = (BTreeMap::<SiteName, Status>::new(), Vec::new());
+        for answer in join_all(each).await.into_iter().flatten() {
+            match answer {
+                Ok(status) => drop(all.insert(status.site.clone(), status)),
+                Err(routes) => refusing.push(routes),
+            }
         }
-        all.remove(answered);
-        all.into_values().collect()
+
+        all.retain(|site, _| site != answered && self.routes.exclusions().get(site).is_none());
+        (all.into_values().collect(), refusing)
     }
 
     /// Returns the status of one site. `None` if the context has no address of it, or if it does

@@ -1,5 +1,7 @@
-//! The sites to ask: the one that the user pinned, and those that were learned from it.
+//! The sites to ask: the one that the user pinned, and those that were learned from it. Excluded
+//! sites are left out.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use std::time::Duration;
@@ -12,6 +14,7 @@ use verbund_texts::t;
 use verbund_tls::{Address, AttemptError, DialError, PeerConnection, Pin, Pinned, TrustError};
 
 use super::error::ApiError;
+use super::exclusions::{Exclusion, Exclusions};
 use crate::context::Context;
 
 /// How long to wait for a connection to one site before the next one is tried at the same time.
@@ -38,19 +41,52 @@ pub struct Routes {
     proven: AtomicBool,
     directory: AtomicU64,
     site: OnceLock<SiteName>,
+    exclusions: Arc<Exclusions>,
+    told_excluded: AtomicBool,
+    last_answered: RwLock<Option<SiteName>>,
 }
 
 impl Routes {
     /// Returns all sites of a context.
     #[must_use]
-    pub fn of(context: &Context, now: Millis) -> Self {
-        Self::to(targets(context, now), false)
+    pub fn of(context: &Context, now: Millis, exclusions: Arc<Exclusions>) -> Self {
+        Self::to(targets(context, now), exclusions)
     }
 
-    /// Returns the pinned site alone.
+    /// Returns the pinned site of a context alone. `site` is its name, if it is not the site that
+    /// the user has pinned.
     #[must_use]
-    pub fn pinned(context: &Context) -> Self {
-        Self::to(vec![pinned(context)], false)
+    pub fn pinned(&self, context: &Context, site: Option<SiteName>) -> Self {
+        self.alone(Target { site, ..pinned(context) })
+    }
+
+    fn alone(&self, target: Target) -> Self {
+        Self::to(vec![target], Arc::clone(&self.exclusions))
+    }
+
+    #[must_use]
+    pub const fn exclusions(&self) -> &Arc<Exclusions> {
+        &self.exclusions
+    }
+
+    fn exclusion(&self, target: &Target) -> Option<Exclusion> {
+        target.site.as_ref().map_or_else(|| self.exclusions.own(), |site| self.exclusions.get(site))
+    }
+
+    /// Returns the error for a request that only an excluded site could answer.
+    pub fn refusal(&self, exclusion: &Exclusion) -> ApiError {
+        let remedy = self.exclusions.remedy(&exclusion.site);
+        ApiError::Excluded { text: exclusion.text(), remedy }
+    }
+
+    /// Records the site that has answered a read.
+    pub fn note_answer(&self, site: &SiteName) {
+        *self.last_answered.write().unwrap_or_else(PoisonError::into_inner) = Some(site.clone());
+    }
+
+    #[must_use]
+    pub fn last_answered(&self) -> Option<SiteName> {
+        self.last_answered.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Replaces the sites by those of a context. Open connections stay.
@@ -63,27 +99,37 @@ impl Routes {
         Arc::clone(&self.targets.read().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn to(targets: Vec<Target>, told: bool) -> Self {
+    fn to(targets: Vec<Target>, exclusions: Arc<Exclusions>) -> Self {
         let (first, directory) = (AtomicUsize::new(0), AtomicU64::new(0));
         Self {
             targets: RwLock::new(targets.into()),
             first,
-            told: told.into(),
+            told: false.into(),
             proven: false.into(),
             directory,
             site: OnceLock::new(),
+            exclusions,
+            told_excluded: false.into(),
+            last_answered: RwLock::default(),
         }
     }
 
-    /// Returns each site separately, with its name if the context contains it.
+    /// Returns each site that is not excluded separately, with its name if the context contains it.
+    /// If all are excluded, returns the first one, whose requests fail with that reason.
     #[must_use]
     pub fn each(&self) -> Vec<(Option<SiteName>, Self)> {
-        let alone = |target: Target| {
-            let name = target.site.clone();
-            // The caller knows which site it asks, so the user needs no message.
-            (name, Self::to(vec![target], true))
-        };
-        self.targets().iter().cloned().map(alone).collect()
+        let targets = self.targets();
+        let mut all: Vec<_> = targets.iter().filter(|one| self.exclusion(one).is_none()).collect();
+        if all.is_empty() {
+            all.extend(targets.first());
+        }
+        all.into_iter().map(|target| (target.site.clone(), self.alone(target.clone()))).collect()
+    }
+
+    /// Returns true if the site with this number is the one that the user has pinned.
+    #[must_use]
+    pub fn is_own(&self, at: usize) -> bool {
+        self.targets().get(at).is_some_and(|target| target.site.is_none())
     }
 
     /// Returns true if there is more than one site to ask.
@@ -159,17 +205,27 @@ impl Routes {
 
     /// Connects to the first site that answers, and returns its number. Tries the sites in order.
     /// Each has a head start before the next one is tried, too. Fails with
-    /// [`ApiError::Unreachable`] and the error of each site, or with [`ApiError::Stranger`] or
-    /// [`ApiError::Clocks`].
+    /// [`ApiError::Unreachable`] and the error of each site, or with [`ApiError::Stranger`],
+    /// [`ApiError::Clocks`] or [`ApiError::Excluded`]. `found` has sites that have turned out to be
+    /// excluded, by their numbers.
     pub async fn race<F>(
         &self,
+        found: &BTreeMap<usize, Exclusion>,
         dial: impl Fn(Vec<Address>, Pinned) -> F,
     ) -> Result<(usize, PeerConnection), ApiError>
     where
         F: Future<Output = Result<PeerConnection, DialError>>,
     {
         let targets = self.targets();
-        let mut rest = self.order(&targets).into_iter();
+        let exclusion =
+            |at: usize| found.get(&at).cloned().or_else(|| self.exclusion(&targets[at]));
+        let mut order = self.order(&targets);
+        order.retain(|(at, _)| exclusion(*at).is_none());
+        if let (true, Some(first)) = (order.is_empty(), exclusion(0)) {
+            return Err(self.refusal(&first));
+        }
+
+        let mut rest = order.into_iter();
         let mut running = FuturesUnordered::new();
         let mut problems = Vec::new();
 
@@ -227,10 +283,18 @@ impl Routes {
         let count = targets.len();
         let first = self.first.load(Ordering::Relaxed);
         self.first.store(first - first % count + at, Ordering::Relaxed);
-        if let Some(site) = &targets[at].site
-            && !self.told.swap(true, Ordering::Relaxed)
-        {
-            crate::say(&t!("client-elsewhere", site = site.to_string()));
+
+        // With a single site, the caller knows which one it asks.
+        let Some(site) = targets[at].site.as_ref().filter(|_| count > 1) else { return };
+        match self.exclusions.own() {
+            Some(own) if !self.told_excluded.swap(true, Ordering::Relaxed) => {
+                let remedy = self.exclusions.remedy(&own.site);
+                crate::say(&t!("excluded-other-answers", site = site.as_str(), remedy = remedy));
+            }
+            None if !self.told.swap(true, Ordering::Relaxed) => {
+                crate::say(&t!("client-elsewhere", site = site.to_string()));
+            }
+            _ => {}
         }
     }
 

@@ -1,5 +1,6 @@
 //! The client against a scripted site: over real TLS, with real keys, envelopes and files.
 
+mod exclusions;
 mod site;
 
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! Watches changes in order. After a broken connection, continues at the last position.
+//! Watches changes in order. After a broken connection, continues at the last position. If a site
+//! that has sent something is excluded, begins again at another one.
 
 use std::time::Duration;
 
@@ -8,11 +9,12 @@ use hyper::body::Bytes;
 use verbund_api::port::Consistency;
 use verbund_api::wire::{Bookmark, Omit};
 use verbund_api::{ProblemDocument, ProblemKind};
+use verbund_model::SiteName;
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_texts::t;
 use verbund_tls::Backoff;
 
-use super::read::escape;
+use super::read::{escape, is_refused_certificate};
 use super::sse::{SseEvent, SseParser};
 use super::{ApiError, Client};
 use crate::failure::Failure;
@@ -25,6 +27,15 @@ pub enum Watched {
     /// All resources were reported; changes follow.
     Live,
     Change(Box<Event>),
+}
+
+/// How far a watch has come.
+#[derive(Default)]
+struct Position {
+    /// `None` until the first state is complete.
+    from: Option<String>,
+    /// The sites that have sent something since the beginning.
+    sources: Vec<SiteName>,
 }
 
 impl Client {
@@ -48,20 +59,45 @@ impl Client {
         kinds: &[Kind],
         omit: &[Omit],
         from: Option<String>,
+        each: impl FnMut(Watched) -> Result<bool, Failure>,
+    ) -> Result<(), Failure> {
+        tokio::select! {
+            ended = self.keep_watching(consistency, kinds, omit, from, each) => ended,
+            never = self.follow_exclusions() => never,
+        }
+    }
+
+    async fn keep_watching(
+        &self,
+        consistency: Consistency,
+        kinds: &[Kind],
+        mut omit: &[Omit],
+        beginning: Option<String>,
         mut each: impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<(), Failure> {
-        let (mut from, mut omit) = (from, omit);
+        let begin = || Position { from: beginning.clone(), ..Position::default() };
+        let mut at = begin();
         let mut delays = Backoff::new(Duration::from_millis(200), Duration::from_secs(10));
 
         loop {
-            let before = from.clone();
-            let error =
-                match self.watch_once(consistency, kinds, omit, &mut from, &mut each).await? {
-                    None => return Ok(()),
-                    Some(error) => error,
-                };
-            if before != from {
+            let before = at.from.clone();
+            let Some(error) = self.watch_once(consistency, kinds, omit, &mut at, &mut each).await?
+            else {
+                return Ok(());
+            };
+            if before != at.from {
                 delays.reset();
+            }
+
+            if let Some(out) = at.sources.iter().find_map(|site| self.routes.exclusions().get(site))
+            {
+                // Only a complete state is replaced by the next one.
+                if at.from.is_none() {
+                    return Err(self.routes.refusal(&out).failure(t!("client-watching")));
+                }
+                crate::say(&t!("excluded-watch-again", fact = out.text()));
+                at = begin();
+                continue;
             }
 
             if error.kind() == Some(ProblemKind::BadQuery) && !omit.is_empty() {
@@ -70,7 +106,7 @@ impl Client {
             }
 
             let goes_on = error.is_passing() || error.kind() == Some(ProblemKind::Lagged);
-            if error.kind() == Some(ProblemKind::Unauthenticated) {
+            if is_refused_certificate(&error) {
                 self.log_out().await?;
             } else if !goes_on {
                 return Err(error.failure(t!("client-watching")));
@@ -86,7 +122,7 @@ impl Client {
         consistency: Consistency,
         kinds: &[Kind],
         omit: &[Omit],
-        from: &mut Option<String>,
+        Position { from, sources }: &mut Position,
         each: &mut impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<Option<ApiError>, Failure> {
         let http = self.reader().await?;
@@ -119,12 +155,19 @@ impl Client {
             }
         };
 
+        let source = response.extensions().get::<SiteName>();
+        sources.extend(source.filter(|site| !sources.contains(site)).cloned());
+
         let mut body = response.into_body();
         let mut parser = SseParser::default();
         // Until the state is complete, there is no position to continue from.
         let mut whole = from.is_some();
 
-        while let Some(frame) = body.frame().await {
+        while let Some(frame) = tokio::select! {
+            biased;
+            () = self.routes.exclusions().until(sources) => None,
+            frame = body.frame() => frame,
+        } {
             let bytes = match frame.map(hyper::body::Frame::into_data) {
                 Ok(Ok(bytes)) => bytes,
                 Ok(Err(_)) => continue,

@@ -4,6 +4,7 @@ mod causes;
 mod explained;
 mod files;
 mod hooks;
+mod machine;
 mod outages;
 mod placings;
 mod pod_security;
@@ -12,6 +13,7 @@ mod sites;
 mod standbys;
 mod waiting;
 
+pub use machine::{own_site_excluded, with_own};
 pub use placings::issues as issues_of_placings;
 pub use rules::issues as issues_of_rules;
 use serde::Serialize;
@@ -23,15 +25,13 @@ use verbund_client::exit::Exit;
 use verbund_errors::phrase;
 use verbund_model::view::Kind;
 use verbund_model::{KeyId, Phrase, SiteName};
-use verbund_texts::{Lang, age, local, t};
+use verbund_texts::{Lang, local, t};
 pub use waiting::{Waiting, Waits, format_of};
 
 use crate::cache::lists::Lists;
 
 /// A certificate that is valid for less than this should already have been renewed.
 const CERTIFICATE_MS: u64 = 60 * 60 * 1000;
-/// A greater difference between clocks causes refusals.
-const CLOCK_MS: u64 = 30_000;
 /// The daemon's warning that there is no leader.
 const NO_LEADER: &str = "no-leader";
 /// The alarm of a node whose site was excluded.
@@ -249,7 +249,7 @@ pub fn judge(
     elsewhere: &[Elsewhere],
     placings: Vec<StatusIssue>,
 ) -> Vec<StatusIssue> {
-    let mut issues = issues(status, verbund_client::now());
+    let mut issues = issues(status);
     issues.extend(elsewhere.iter().map(Elsewhere::issue));
     // A node without a state knows no placements, and what an excluded site knows is outdated.
     if status.applied > 0 && !is_excluded(status) {
@@ -306,9 +306,9 @@ pub fn notice(notice: &Notice) -> String {
     )
 }
 
-/// Returns the issues in the status of the node that answers. `now` is the time of our own clock.
+/// Returns the issues in the status of the node that answers.
 #[must_use]
-pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
+pub fn issues(status: &Status) -> Vec<StatusIssue> {
     // The other sites have excluded this one, so they no longer answer it. Report only that,
     // because it causes the other issues.
     if let Some(alarm) = status.alarms.iter().find(|alarm| alarm.name == EXCLUDED) {
@@ -363,9 +363,6 @@ pub fn issues(status: &Status, now: u64) -> Vec<StatusIssue> {
         let severity = if end < status.now { Severity::Error } else { Severity::Warning };
         add(severity, t!("status-certificate", end = local(end)));
     }
-    if status.now.abs_diff(now) > CLOCK_MS {
-        add(Severity::Warning, t!("status-clock", difference = age(status.now.abs_diff(now))));
-    }
 
     // The missing leader was reported above.
     let told = lost || !quorum.held;
@@ -416,7 +413,7 @@ mod tests {
     use super::{example as status, *};
 
     fn judged(status: &Status) -> Exit {
-        verdict(&issues(status, 1_000_000))
+        verdict(&issues(status))
     }
 
     #[test]
@@ -429,7 +426,7 @@ mod tests {
             subject: None,
             message: verbund_texts::Localised::new("ausgeschlossen", "this site is excluded"),
         });
-        let found = issues(&status, status.now);
+        let found = issues(&status);
         assert!(
             found.len() == 1
                 && found[0].is_error()
@@ -519,7 +516,7 @@ mod tests {
     #[test]
     fn new_node_without_state_does_not_count_as_removed() {
         let texts = |status: &Status| {
-            issues(status, 1_000_000).into_iter().map(|issue| issue.text).collect::<String>()
+            issues(status).into_iter().map(|issue| issue.text).collect::<String>()
         };
         let mut status = status();
         status.node = Some(verbund_model::NodeId(4));
@@ -571,6 +568,5 @@ mod tests {
             }),
             Exit::Warnings
         );
-        assert_eq!(verdict(&issues(&status(), 2_000_000)), Exit::Warnings, "clocks differ");
     }
 }

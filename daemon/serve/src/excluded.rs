@@ -16,7 +16,7 @@ const EXCLUDED: &str = "site-excluded";
 /// Returns an alarm if a directive in force here excludes this site.
 pub fn alarm(node: &NodeHandle, site: &SiteName) -> Option<Notice> {
     let held = directive(node, site)?;
-    Some(excluded(held.directive.number, held.directive.order.reason(), held.heard))
+    Some(excluded(site, held.directive.number, held.directive.order.reason(), held.heard))
 }
 
 /// Returns the exclusions of the last days, and where to find their reports. Coordinators who were
@@ -50,8 +50,10 @@ fn excludes(order: &DirectiveAction, site: &SiteName, organisation: Option<&OrgN
         || organisation.is_some_and(|own| organisations.contains(own))
 }
 
-fn excluded(number: u64, reason: &str, since: Millis) -> Notice {
-    notice(EXCLUDED, since, None, || t!("alarm-excluded", number = number, reason = reason))
+fn excluded(site: &SiteName, number: u64, reason: &str, since: Millis) -> Notice {
+    notice(EXCLUDED, since, None, || {
+        t!("alarm-excluded", site = site.as_str(), number = number, reason = reason)
+    })
 }
 
 #[cfg(test)]
@@ -81,9 +83,10 @@ mod tests {
             reason,
         };
         assert!(excludes(&order, &ost, Some(&dataport)) && !excludes(&order, &ost, Some(&fitko)));
-        let told = excluded(3, "key copied", 5).message;
+        let told = excluded(&nord, 3, "key copied", 5).message;
         assert!(
-            told.de.contains("Anordnung 3")
+            told.de.contains("Standort nord")
+                && told.de.contains("Anordnung 3")
                 && told.de.contains("key copied")
                 && told.en.contains("directive 3")
         );

@@ -61,6 +61,7 @@ files!(
     "draft.ftl",
     "drain.ftl",
     "errors.ftl",
+    "excluded.ftl",
     "files.ftl",
     "foresee.ftl",
     "help.ftl",

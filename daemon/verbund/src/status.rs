@@ -14,7 +14,7 @@ use verbund_operations::documents::duration::Span;
 use verbund_operations::members::upgrade;
 use verbund_operations::status::{
     Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings,
-    judge, notice, role, to_prove, to_sign, verdict,
+    judge, notice, own_site_excluded, role, to_prove, to_sign, verdict, with_own,
 };
 use verbund_operations::workloads::kept::Stored;
 use verbund_texts::{age, local, t};
@@ -39,16 +39,15 @@ pub struct StatusArgs {
 pub async fn run(app: &App, args: StatusArgs) -> Result<Exit, Failure> {
     let client = app.client()?;
     if !args.watch {
-        let status = client.status().await?;
-        return show(app, &client, &status).await;
+        return show(app, &client, &read(&client).await?).await;
     }
     loop {
-        let status = client.status().await?;
+        let statuses = read(&client).await?;
         if app.output.format() == Format::Table && app.output.paint() != Paint::new(false) {
             // ECMA-48: move to the top, and clear the screen.
             print("\u{1b}[H\u{1b}[2J")?;
         }
-        let exit = show(app, &client, &status).await?;
+        let exit = show(app, &client, &statuses).await?;
         tokio::select! {
             () = tokio::time::sleep(args.every.0) => {}
             _ = tokio::signal::ctrl_c() => return Ok(exit),
@@ -56,7 +55,23 @@ pub async fn run(app: &App, args: StatusArgs) -> Result<Exit, Failure> {
     }
 }
 
-async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failure> {
+/// Reads the statuses of all sites. If none answers and the context's site is excluded, that is an
+/// alarm.
+async fn read(client: &Client) -> Result<(Status, Vec<Status>), Failure> {
+    client.statuses().await.map_err(|failure| match own_site_excluded(client) {
+        Some(alarm) if failure.kind().is_none() => {
+            Failure::new(alarm.text).exit_with(Exit::CheckFailed)
+        }
+        Some(alarm) => failure.remedy(alarm.text).exit_with(Exit::CheckFailed),
+        None => failure,
+    })
+}
+
+async fn show(
+    app: &App,
+    client: &Client,
+    (status, others): &(Status, Vec<Status>),
+) -> Result<Exit, Failure> {
     let waiting = async {
         if is_excluded(status) {
             return Waiting::default();
@@ -69,16 +84,12 @@ async fn show(app: &App, client: &Client, status: &Status) -> Result<Exit, Failu
     let stored =
         async { if is_excluded(status) { Stored::default() } else { Stored::read(client).await } };
 
-    let (others, mut placings, waiting, stored) = tokio::join!(
-        client.other_statuses(&status.site),
-        issues_of_placings(client, status),
-        waiting,
-        stored
-    );
+    let (mut placings, waiting, stored) =
+        tokio::join!(issues_of_placings(client, status), waiting, stored);
+    placings.extend(verbund_operations::status::issues_of_rules(client, status, others).await);
 
-    placings.extend(verbund_operations::status::issues_of_rules(client, status, &others).await);
-    let elsewhere = elsewhere(status, &others);
-    let mut issues = judge(status, &elsewhere, placings);
+    let elsewhere = elsewhere(status, others);
+    let mut issues = with_own(client, status, judge(status, &elsewhere, placings));
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
 
     app.output.value(&Everywhere { status, elsewhere, stored: &stored }, || {
@@ -306,7 +317,7 @@ mod tests {
     use super::*;
 
     fn judged(status: &Status) -> Exit {
-        verdict(&issues(status, 1_000_000))
+        verdict(&issues(status))
     }
 
     #[test]
@@ -394,7 +405,7 @@ mod tests {
             message: words,
         });
 
-        let told = issues(&status, 1_000_000);
+        let told = issues(&status);
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(
             told[0].is_error() && told[0].text.contains("1 ") && told[1].text.contains("0.2"),
@@ -419,7 +430,7 @@ mod tests {
 
         // If enough voters can be reached, the missing leader is reported instead.
         status.quorum.reachable = 3;
-        let told = issues(&status, 1_000_000);
+        let told = issues(&status);
         assert!(told.len() == 2 && told[0].text == t!("status-no-leader"), "{told:?}");
         assert!(told[1].text.contains("node replace 0.2"), "{told:?}");
     }
@@ -430,7 +441,7 @@ mod tests {
         status.sites[1].nodes.clear();
         assert_eq!(judged(&status), Exit::Warnings);
 
-        let told = issues(&status, 1_000_000);
+        let told = issues(&status);
         assert!(
             told.iter().any(|f| f.text.contains("sued") && f.text.contains("verbund node add")),
             "{told:?}"
@@ -450,7 +461,7 @@ mod tests {
         status.node = Some(verbund_model::NodeId::mint(0, 9));
         status.sites[0].nodes[0].last_seen_ms = Some(1);
         assert_eq!(judged(&status), Exit::CheckFailed);
-        let told = issues(&status, 1_000_000);
+        let told = issues(&status);
         assert!(
             told.iter().any(|f| f.is_error() && f.text.contains("verbund node add")),
             "{told:?}"

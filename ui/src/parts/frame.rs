@@ -25,7 +25,13 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
 
     let (mut messages, mut source, mut federation) =
         (Vec::new(), t!("page-no-source"), String::new());
-    if let Some(last) = ui.live.last_status() {
+    let last = ui.live.last_status();
+    if let (None, false, Some((exclusion, remedy))) = (&last, is_visitor, ui.client.own_exclusion())
+    {
+        let lines = vec![remedy.into()];
+        messages.push(Block::Alert { tone: Tone::Bad, title: exclusion.text(), lines });
+    }
+    if let Some(last) = last.filter(|_| ui.client.check_source().is_ok()) {
         let (site, at) = (last.status.site.as_str(), local(last.at));
         federation = last.status.federation.name.to_string();
 

@@ -177,7 +177,7 @@ impl WebUi {
         let (path, query) = (uri.path(), uri.query().unwrap_or_default());
         let address = if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") };
 
-        let (mut page, status) = match page {
+        let (mut page, status) = match self.client.check_source().and(page) {
             Ok(Some(page)) => (page, StatusCode::OK),
             Ok(None) if !self.live.is_known() => (pages::asking(), StatusCode::OK),
             Ok(None) => (pages::nothing(path), StatusCode::NOT_FOUND),

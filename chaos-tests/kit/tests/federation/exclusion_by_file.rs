@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use verbund_kit::api::{Watch, Watched};
 use verbund_kit::peer::{Says, Vote, ask_for_vote, node_identity};
-use verbund_kit::{Browser, Federation, Settings, Ui, until_async};
+use verbund_kit::{Browser, Federation, Said, Settings, Ui, until_async};
 use verbund_model::NodeId;
 use verbund_tls::LiveIdentity;
 
@@ -179,14 +179,15 @@ async fn excluded_site_is_disconnected_everywhere() {
     assert_eq!(let_in, 0, "the excluded site connected, in {tries} attempts");
 
     // No site contacts the excluded one, but it still learns why, from the directive itself, which
-    // contains the reason.
+    // contains the reason. It passes that on to a client that does not know it yet.
     let learns = || async {
-        let said = federation.cli.say(&["--context", "s4", "status"])?;
+        let mut status = federation.cli.command(&["--context", "s4", "status"]);
+        let said = Said::of(status.env("XDG_STATE_HOME", federation.cli.path("other-machine")))?;
         ensure!(
-            said.out.contains("site-excluded") && said.out.contains("sold the keys"),
+            said.all().contains("site-excluded") && said.all().contains("sold the keys"),
             "{said:?}"
         );
-        ensure!(!said.out.contains("node-removed"), "{said:?}");
+        ensure!(!said.all().contains("node-removed"), "{said:?}");
         Ok(())
     };
     until_async("the excluded site learning the reason", TIMEOUT, learns).await.unwrap();

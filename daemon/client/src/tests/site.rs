@@ -26,7 +26,7 @@ use verbund_keys::{
     InitOptions, KdfParameters, KeyFile, KeyLabel, LeafRequest, Passphrase, PassphraseSource,
     ProvenKey, Signer as _, SiteKeys,
 };
-use verbund_model::resource::{API_NETWORK, Address, Der};
+use verbund_model::resource::{API_NETWORK, Address, Der, SignedDirective};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{Accepted, Command, FederationId, Hash, NodeId, Outcome, PublicKey, Refusal};
 use verbund_texts::Lang;
@@ -36,7 +36,7 @@ use super::super::{Client, Settings};
 use crate::context::{Context, KeyReference, OtherSite};
 use crate::paths::Paths;
 
-const FEDERATION: FederationId = FederationId(Hash([5; 32]));
+pub const FEDERATION: FederationId = FederationId(Hash([5; 32]));
 /// The number of resources on each page of a short list. The limit in the request is ignored.
 const PAGE: usize = 2;
 
@@ -62,6 +62,8 @@ struct Shared {
     seen: Mutex<Vec<Vec<u8>>>,
     last_session: Mutex<u64>,
     logins: AtomicUsize,
+    connections: AtomicUsize,
+    directives: Mutex<Vec<serde_json::Value>>,
     forgetful: AtomicBool,
     no_quorum: AtomicBool,
     directory: AtomicU64,
@@ -112,13 +114,15 @@ impl Site {
             seen: Mutex::default(),
             last_session: Mutex::default(),
             logins: AtomicUsize::new(0),
+            connections: AtomicUsize::new(0),
+            directives: Mutex::default(),
             forgetful: AtomicBool::new(false),
             no_quorum: AtomicBool::new(false),
             directory: AtomicU64::new(0),
             held: Mutex::default(),
             list_problem: Mutex::default(),
         });
-        tokio::spawn(serve(acceptor, router(Arc::clone(&shared))));
+        tokio::spawn(serve(acceptor, Arc::clone(&shared)));
         Self { directory, shared, author, port }
     }
 
@@ -139,6 +143,15 @@ impl Site {
 
     pub fn logins(&self) -> usize {
         self.shared.logins.load(Ordering::SeqCst)
+    }
+
+    pub fn connections(&self) -> usize {
+        self.shared.connections.load(Ordering::SeqCst)
+    }
+
+    /// Adds a directive to those that are in force here.
+    pub fn hold_directive(&self, signed: SignedDirective) {
+        self.shared.directives.lock().unwrap().push(serde_json::json!({ "signed": signed }));
     }
 
     /// Refuses the next read as if it had no certificate.
@@ -272,8 +285,10 @@ async fn acceptor(keys: &SiteKeys, trust_domain: &TrustDomain) -> Acceptor {
     Acceptor::start(listener, Listener::Admin, trust, &identity, Limits::default()).unwrap()
 }
 
-async fn serve(mut acceptor: Acceptor, router: Router) {
+async fn serve(mut acceptor: Acceptor, shared: Arc<Shared>) {
+    let router = router(Arc::clone(&shared));
     while let Some(accepted) = acceptor.next().await {
+        shared.connections.fetch_add(1, Ordering::SeqCst);
         let caller = Caller::from_certificate(accepted.peer.as_ref().map(|peer| peer.id.clone()));
         let service = TowerToHyperService::new(router.clone().layer(Extension(caller)));
         tokio::spawn(async move {
@@ -290,8 +305,19 @@ fn router(shared: Arc<Shared>) -> Router {
         .route("/v1/sessions/{key}", get(session))
         .route("/v1/envelopes", post(envelopes))
         .route("/v1/watch", get(watch))
+        .route("/v1/genesis", get(async || "not the genesis document"))
+        .route("/v1/directives/live", get(directives))
+        .route("/v1/endless", get(endless))
         .route("/v1/{kind}", get(list))
         .with_state(shared)
+}
+
+async fn directives(State(shared): State<Arc<Shared>>) -> Response {
+    Json(shared.directives.lock().unwrap().clone()).into_response()
+}
+
+async fn endless() -> Body {
+    Body::from_stream(futures::stream::pending::<std::io::Result<axum::body::Bytes>>())
 }
 
 async fn certificates(

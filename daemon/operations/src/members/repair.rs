@@ -2,7 +2,7 @@
 //! sign and submit them like any other.
 
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, now};
+use verbund_client::{Client, from_resource};
 use verbund_model::resource::{Der, DirectiveAction, Federation, Millis, Repair, SignedDirective};
 use verbund_model::view::Kind;
 use verbund_texts::{age, listed, local, t};
@@ -56,7 +56,7 @@ async fn with_coordinators(client: &Client, version: u64) -> Option<Federation> 
 /// differs from the site's.
 pub async fn set_time(client: &Client) -> Result<Repair, Failure> {
     let status = client.status().await?;
-    let difference = status.now.abs_diff(now());
+    let difference = client.clock_difference(&status.site).unwrap_or_default();
     if difference > MAX_SKEW {
         return Err(Failure::new(t!("repair-clocks-differ", difference = age(difference)))
             .remedy(t!("repair-clocks-differ-remedy")));

@@ -4,21 +4,28 @@ use verbund_client::Client;
 use verbund_model::view::Kind;
 use verbund_operations::services::order;
 use verbund_operations::services::order::Due;
-use verbund_operations::status::{EXCLUDED, Severity, StatusIssue, assess};
+use verbund_operations::status::{
+    EXCLUDED, Severity, StatusIssue, assess, own_site_excluded, with_own,
+};
 
 use super::{Finding, Verdict, What, number_of};
 
 /// Findings from 401 on.
 pub async fn check(client: &Client) -> Vec<Finding> {
-    let status = match client.status().await {
-        Ok(status) => status,
+    let read = client.statuses().await;
+    // Another site may have answered, but this check is about the context's own.
+    if let Some(alarm) = own_site_excluded(client) {
+        return vec![finding(alarm)];
+    }
+    let (status, others) = match read {
+        Ok(read) => read,
         Err(failure) => return vec![Finding::failed(401, failure)],
     };
-    let others = client.other_statuses(&status.site).await;
 
     let mut all =
         vec![Finding::new(401, Verdict::Ok, What::Node(status.site.clone(), status.node))];
-    all.extend(assess(client, &status, &others).await.into_iter().map(finding));
+    let issues = with_own(client, &status, assess(client, &status, &others).await);
+    all.extend(issues.into_iter().map(finding));
 
     // An excluded site has no connection to the others, so it cannot confirm that all is well.
     if status.alarms.iter().any(|alarm| alarm.name == EXCLUDED) {

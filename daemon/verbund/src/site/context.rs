@@ -206,6 +206,8 @@ fn list(app: &App, contexts: &Contexts) -> Result<Exit, Failure> {
 }
 
 fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
+    let excluded = app.client_of(name, context.clone(), app.paths()?).exclusions();
+
     app.output.value(&json!({ "name": name, "context": context }), || {
         let mut table = Table::plain();
         table.fact(t!("column-name"), name.to_owned());
@@ -217,13 +219,19 @@ fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
         let key = context.key.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
         table.fact(t!("column-key"), key);
 
-        for site in context.other_sites(verbund_client::now()) {
+        let mut others = context.other_sites(verbund_client::now());
+        others.retain(|site| excluded.iter().all(|out| out.site != site.name));
+        for site in others {
             let addresses =
                 site.addresses.iter().map(|a| a.authority()).collect::<Vec<_>>().join(", ");
             table.fact(t!("column-other-site"), format!("{}: {addresses}", site.name));
         }
         for site in context.unknown_others(verbund_client::now()) {
             table.fact(t!("column-other-site"), t!("context-other-not-asked", site = site));
+        }
+        for out in &excluded {
+            let value = t!("excluded-by", site = out.site.as_str(), number = out.number);
+            table.fact(t!("column-excluded"), value);
         }
         if let Some(learned) = &context.learned {
             let value = t!("context-learned", time = local(learned.time), index = learned.index);

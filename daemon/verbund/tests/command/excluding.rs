@@ -1,5 +1,7 @@
 //! Exclusions in a federation with one coordinator.
 
+use std::net::TcpListener;
+
 use verbund_kit::{Said, UserCli};
 
 use crate::certificates::Outside as _;
@@ -75,6 +77,61 @@ fn only_coordinator_excludes_with_one_button() {
         page.send("POST /exclusion/sign", &format!("{form}&last={}", hidden(&shown, "last")));
     assert!(answer.contains("location: /directives/"), "{answer}");
     verbund_kit::until_true("akdb is not excluded", || is_excluded(&cli, "organisations akdb"));
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn clients_leave_an_excluded_site_that_keeps_running() {
+    let cli = UserCli::temporary().unwrap();
+    let (nord, sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
+    let (_at_nord, at_sued) = (found(&cli, &nord), join(&cli, &sued, "DE-BY"));
+
+    // Each machine has to learn of the exclusion by itself. The page runs on yet another one.
+    let on = |machine: &str, command: &str| {
+        let mut command = cli.command(&command.split(' ').collect::<Vec<_>>());
+        Said::of(command.env("XDG_STATE_HOME", cli.path(machine))).unwrap()
+    };
+    let answering = |machine| on(machine, "--context there status -o json").json()["site"].clone();
+
+    // anna stays a member. Her context `only` is not used yet, so it knows no other site.
+    sued.add_context(&cli, "there", "anna").unwrap();
+    sued.add_context(&cli, "only", "anna").unwrap();
+    cli.until(&["context", "show", "there"], |said| {
+        cli.call(&["--context", "there", "get", "sites"]);
+        said.out.contains("nord")
+    });
+    let page = Page::of(&cli, "there");
+    page.shows("/", "Reported by sued");
+    assert_eq!(["desk", "office"].map(answering), ["sued", "sued"]);
+
+    // sued is not told, and needs some seconds to find out.
+    on("office", "--context one exclude site sued --reason sold --file-only --out x.json --yes")
+        .expect(0);
+    on("office", "--context one submit x.json --site nord").expect(0);
+    verbund_kit::until_true("status still comes from sued", || answering("desk") == "nord");
+    page.shows("/", "Reported by nord");
+    page.shows("/", "verbund context add there --replace");
+
+    let said = on("desk", "--context there status").expect(3);
+    assert!(said.out.contains("If you operate sued, stop its daemon"), "{}", said.all());
+    let said = on("desk", "--context there --stale get sites sued -o json").expect(0);
+    assert_eq!(said.json()["status"]["standing"], "excluded");
+
+    // No later command connects to the address of sued, whichever context it uses.
+    drop(at_sued);
+    let listener = TcpListener::bind(sued.admin_address()).unwrap();
+    listener.set_nonblocking(true).unwrap();
+    for machine in ["office", "desk"] {
+        let said = on(machine, "--context only status").expect(3);
+        assert!(said.err.contains("verbund context add only --replace"), "{}", said.all());
+        assert_eq!(answering(machine), "nord");
+    }
+    assert!(listener.accept().is_err(), "a client has connected to the excluded site");
+
+    let (address, data) = (nord.admin_address(), nord.data_dir().display().to_string());
+    on("desk", &format!("context add only --replace --address {address} --data-dir {data}"))
+        .expect(0);
+    assert!(!on("desk", "--context only status").all().contains("site-excluded"));
 }
 
 /// Returns the value of a hidden field, encoded for a form.

@@ -55,7 +55,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
         None => lead.push(Block::alert(Tone::Warning, t!("page-site-says-nothing"))),
     }
 
-    sections.push(section("facts", t!("page-facts"), about(&site, reported.as_ref())));
+    sections.push(section("facts", t!("page-facts"), about(ui, &site, reported.as_ref())));
     sections.push(section(
         "nodes",
         t!("page-nodes"),
@@ -148,7 +148,7 @@ fn complaints(reported: &Status) -> Option<Block> {
     (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-site-says"), lines })
 }
 
-fn about(site: &Site, reported: Option<&(Millis, Status)>) -> Vec<Block> {
+fn about(ui: &WebUi, site: &Site, reported: Option<&(Millis, Status)>) -> Vec<Block> {
     let mut rows = vec![
         (t!("column-land"), site.land.to_string().into()),
         (t!("column-standing"), standing(&serde_json::json!(site.standing)).into()),
@@ -162,8 +162,7 @@ fn about(site: &Site, reported: Option<&(Millis, Status)>) -> Vec<Block> {
         (verbund_api::size(reported.disk.free), verbund_api::size(reported.disk.total));
     rows.push((t!("status-disk-free"), format!("{free} / {total}").into()));
     rows.extend(reported.certificate_not_after.map(|end| (t!("status-tls"), local(end).into())));
-    // The difference includes the duration of the request.
-    let apart = reported.now.abs_diff(*at);
+    let apart = ui.client.clock_difference(&site.name).unwrap_or_default();
     let clock = if apart > 5_000 {
         Cell::marked(Tone::Warning, age(apart))
     } else {

@@ -7,7 +7,7 @@ use verbund_machine::planner::SiteLoss;
 use verbund_model::resource::{ChangeTicket, Site, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{SiteName, WorkloadName};
-use verbund_operations::status::{StatusIssue, assess, stops_writes, to_prove, verdict};
+use verbund_operations::status::{StatusIssue, assess, stops_writes, to_prove, verdict, with_own};
 use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
@@ -33,7 +33,8 @@ pub async fn page(ui: &WebUi) -> Page {
         return Page { title, lead, ..Page::default() };
     };
 
-    let mut issues = assess(&ui.live, &last.status, &ui.live.others()).await;
+    let issues = assess(&ui.live, &last.status, &ui.live.others()).await;
+    let mut issues = with_own(&ui.client, &last.status, issues);
     issues.splice(0..0, to_prove(&last.status, Some(ui.key)));
     let (to_do, me, all_losses) = (ToDo::read(ui).await, Me::of(ui), ui.live.losses());
 

@@ -28,6 +28,8 @@ const FAREWELL: Duration = Duration::from_millis(200);
 const FAST_POLL: Duration = Duration::from_millis(50);
 /// Polling interval after that.
 const SLOW_POLL: Duration = Duration::from_millis(500);
+/// The outcome at a site that has accepted the directive.
+const TAKEN: &str = "taken";
 
 /// A node that has enforced the directive.
 #[derive(Debug, Serialize)]
@@ -92,7 +94,12 @@ pub async fn submit(
     let excluded = directive.order.sites().into_iter().map(|site| site.site).collect();
     let (bytes, begun) = (Bytes::from(to_file(signed)), Instant::now());
     let mut progress = Progress::default();
-    let taken_by = hand_in(&endpoints, &bytes, &excluded, begun, &mut progress, tell).await?;
+    let taken_by = hand_in(&endpoints, &bytes, &excluded, begun, &mut progress, tell).await;
+    if progress.handed_in.values().any(|outcome| outcome == TAKEN) {
+        client.note_submitted(signed);
+    }
+
+    let taken_by = taken_by?;
     if !roots.is_empty() {
         // Sites with expired roots cannot pass it on to each other. Missing receipts show failures.
         let each = endpoints.iter().map(|endpoint| endpoint.hand_in(bytes.clone()));
@@ -144,7 +151,7 @@ async fn hand_in(
         let name = endpoints[at].name();
         match result {
             Ok(Ok(_)) if leaves => {
-                progress.handed_in.insert(name, "taken".to_owned());
+                progress.handed_in.insert(name, TAKEN.to_owned());
                 told_excluded = true;
             }
             Ok(Ok(view)) => {
@@ -156,7 +163,7 @@ async fn hand_in(
                     tell(&t!("directive-taken", site = name.as_str(), ms = millis(begun)));
                     note(&view, begun, progress, tell);
                 }
-                progress.handed_in.insert(name, "taken".to_owned());
+                progress.handed_in.insert(name, TAKEN.to_owned());
                 progress.directive = Some(view);
                 let farewell = async { while handed.next().await.is_some() {} };
                 if !excluded.is_empty() {
