@@ -13,7 +13,7 @@ use crate::pages::sites::{clusters, rules, site};
 use crate::pages::status::{overview, todo};
 use crate::pages::workloads::{
     changes, drain, drills, files, list, logs, moves, new_workload, outages, pods, secrets,
-    workload,
+    site_failover, workload,
 };
 use crate::pages::{self, administration, audit};
 use crate::parts::me::Me;
@@ -51,6 +51,7 @@ pub fn pages() -> Pages {
         // Sites
         .at("/sites", async |ui, [], _| site::list(&ui))
         .at("/sites/{name}", async |ui, [name], _| site::one(&ui, &name))
+        .at("/sites/{name}/failover", async |ui, [name], _| site_failover::page(&ui, &name).await)
         .at("/sites/{name}/add-cluster", async |ui, [name], _| clusters::adding(&ui, &name))
         .at("/clusters/{name}", async |ui, [name], _| clusters::one(&ui, &name))
         .at("/clusters/{name}/drain", async |ui, [name], _| drain::page(&ui, &name).await)
@@ -111,6 +112,7 @@ pub fn forms() -> Forms {
 
         // Sites
         .at("/sites/{name}/add-cluster", async |ui, [name], form| clusters::add(&ui, &name, &form).await)
+        .at("/sites/{name}/failover", async |ui, [name], form| site_failover::submit(&ui, &name, &form).await)
         .at("/sites/{name}/maintenance", async |ui, [name], form| site::switch_maintenance(&ui, &name, &form).await)
         .at("/clusters/{name}/maintenance", async |ui, [name], form| drain::switch_maintenance(&ui, &name, &form).await)
         .at("/clusters/{name}/drain", async |ui, [name], form| drain::start(&ui, &name, &form).await)

@@ -1,6 +1,7 @@
 //! The state of the federation, and what in it needs attention.
 
 mod causes;
+mod decisions;
 mod explained;
 mod files;
 mod hooks;

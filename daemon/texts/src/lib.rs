@@ -55,6 +55,7 @@ files!(
     "coordinator.ftl",
     "crypto.ftl",
     "database.ftl",
+    "deciding.ftl",
     "did.ftl",
     "directive.ftl",
     "document.ftl",

@@ -19,6 +19,7 @@ pub mod plan;
 pub mod pods;
 pub mod progress;
 pub mod secret;
+mod site_failover;
 pub mod standby;
 pub mod ticket;
 pub mod volumes;

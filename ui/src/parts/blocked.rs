@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Site, Standing, Waiting,
-    Workload,
+    Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Presence, Site, Standing,
+    Waiting, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
+use verbund_operations::workloads::moves::LostSites;
 use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 
@@ -48,8 +49,8 @@ pub fn confirmer(ui: &WebUi, me: &Me, cluster: &ClusterName) -> Option<Confirmer
 /// A reason why workloads wait for a person.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub enum Need {
-    /// The owner must decide about a failover.
-    Decision,
+    /// The owner must decide about a failover, away from this site if it is lost.
+    Decision(Option<SiteName>),
     /// Somebody must confirm that the copy in this cluster has stopped.
     Confirmation(ClusterName),
     /// The owner should move them out of this cluster, which is in maintenance.
@@ -63,7 +64,10 @@ pub fn needs(
     me: &Me,
     silences: &Silences,
 ) -> BTreeMap<(Need, bool), Vec<WorkloadName>> {
+    let (sites, presences) =
+        (ui.live.typed::<Site>(Kind::Site), ui.live.typed::<Presence>(Kind::Presence));
     let mut cordoned = ui.live.typed::<Cluster>(Kind::Cluster);
+    let lost = LostSites::of(&sites, &presences, &cordoned);
     cordoned.retain(|cluster| cluster.standing == ClusterStanding::Cordoned);
 
     let mut all = BTreeMap::<_, Vec<_>>::new();
@@ -72,7 +76,9 @@ pub fn needs(
         let is_mine =
             || workload().is_some_and(|one| me.runs_workloads_of() == Some(&one.organisation));
         let need = match &placement.waiting {
-            Some(Waiting::Person) => Some((Need::Decision, is_mine())),
+            Some(Waiting::Person) => {
+                Some((Need::Decision(lost.awaited(&placement).cloned()), is_mine()))
+            }
             Some(Waiting::Fence { cluster })
                 if workload().is_some_and(|one| one.spec.mode == NEEDS_RECEIPT) =>
             {

@@ -14,6 +14,7 @@ pub fn line(issue: &StatusIssue) -> Cell {
     match &issue.about {
         Some((Kind::Workload, name)) => cell.to(path("/workloads", name)),
         Some((Kind::Site, name)) => cell.to(path("/sites", name)),
+        Some((Kind::Presence, site)) => cell.to(path("/sites", site) + "/failover"),
         Some((Kind::Change, _)) => cell.to("/todo#reviews"),
         Some((Kind::Cluster, name)) => cell.to(path("/clusters", name)),
         _ if issue.name.as_deref() == Some(RULES_BROKEN) => cell.to("/rules"),

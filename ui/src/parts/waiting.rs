@@ -131,7 +131,8 @@ impl ToDo {
         }
     }
 
-    /// Adds the workloads that wait for a person. Each entry leads to the first of them.
+    /// Adds the workloads that wait for a person. Each entry leads to the first of them, or to the
+    /// decision for all of a lost site.
     fn add_blocked(&mut self, ui: &WebUi) {
         const NAMED: usize = 5;
         for ((need, is_mine), workloads) in blocked::needs(ui, &Me::of(ui), &silences(ui)) {
@@ -139,8 +140,14 @@ impl ToDo {
             let names =
                 listed(workloads.iter().take(NAMED)) + if count > NAMED { ", …" } else { "" };
 
+            let together = match &need {
+                Need::Decision(Some(site)) if is_mine && count > 1 => {
+                    Some(path("/sites", site.as_str()) + "/failover")
+                }
+                _ => None,
+            };
             let (what, page, text) = match need {
-                Need::Decision => (
+                Need::Decision(_) => (
                     Cell::marked(Tone::Bad, t!("page-need-decision")),
                     if is_mine { "/move?how=failover" } else { "" },
                     t!("page-need-decision-text", count = count),
@@ -161,7 +168,7 @@ impl ToDo {
             let since = placement.as_ref().map_or("-", |one| &one.metadata.changed);
             self.add(
                 is_mine,
-                what.to(path("/workloads", first) + page),
+                what.to(together.unwrap_or_else(|| path("/workloads", first) + page)),
                 format!("{text}: {names}"),
                 since,
             );

@@ -31,6 +31,7 @@ mod releases;
 mod replaced_responsibilities;
 mod sealed_secrets;
 mod sign_in;
+mod site_decision;
 mod site_loss;
 mod web_page;
 mod write_durability;

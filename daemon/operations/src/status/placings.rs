@@ -48,10 +48,13 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         clusters: lists.all_typed(Kind::Cluster).await?,
     };
 
+    // An excluded site can have workloads that wait, too.
+    let clusters = open.clusters.clone();
     let workloads = lists.parts(Kind::Workload, &["organisation", "hold"]).await?;
     let orphans = open.leave_out(&former, &workloads);
 
-    let mut all = awaited(&open.incidents);
+    let mut all = super::decisions::issues(lists, &open.placements, &clusters).await?;
+    all.extend(awaited(&open.incidents));
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
     let is_gone = |cluster: &ClusterName| {

@@ -6,7 +6,9 @@
 
 mod facts;
 mod files;
+mod lost;
 pub mod preparation;
+pub mod site;
 #[cfg(test)]
 mod tests;
 
@@ -21,6 +23,7 @@ use verbund_texts::{listed, t};
 use self::facts::Facts;
 pub use self::facts::targets;
 pub use self::files::Returning;
+pub use self::lost::LostSites;
 use crate::action::{self, Loss, SubmitError};
 use crate::changes::change;
 use crate::rules::Breach;

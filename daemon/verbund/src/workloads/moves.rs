@@ -8,7 +8,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, Move as How, say};
 use verbund_machine::DryRun;
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, ClusterName, WorkloadName};
+use verbund_model::{Accepted, ClusterName, SiteName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::workloads::files::FileLoss;
 use verbund_operations::workloads::moves::preparation::{self, Preparation};
@@ -19,7 +19,7 @@ use verbund_texts::{listed, local, t};
 use verbund_view::files::kept;
 use verbund_view::placements::difference;
 
-use super::{files, progress, volumes};
+use super::{files, progress, site_failover, volumes};
 use crate::app::App;
 use crate::cli::losses;
 
@@ -63,8 +63,10 @@ pub struct Agreed {
 #[derive(Args, Clone)]
 #[command(mut_arg("accept", |accept| accept.value_parser(losses(&[Loss::DataLoss, Loss::EmptyVolumes]))))]
 pub struct Failover {
-    #[arg(value_name = "WORKLOAD")]
-    pub workload: WorkloadName,
+    #[arg(value_name = "WORKLOAD", required_unless_present = "site")]
+    pub workload: Option<WorkloadName>,
+    #[arg(long, value_name = "SITE", conflicts_with_all = ["workload", "to"])]
+    pub site: Option<SiteName>,
     #[arg(long, value_name = "CLUSTER")]
     pub to: Option<ClusterName>,
     #[command(flatten)]
@@ -119,8 +121,12 @@ pub async fn failback(app: &App, args: Failback) -> Result<Exit, Failure> {
 }
 
 pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
+    if let Some(site) = &args.site {
+        return site_failover::run(app, site, &args.agreed, &args.follow).await;
+    }
+
     let request = Request {
-        workload: args.workload,
+        workload: args.workload.ok_or_else(|| Failure::internal("no workload"))?,
         how: How::Failover,
         to: args.to,
         emergency: None,
@@ -255,7 +261,7 @@ pub async fn submit(
     moves::submit(client, preview, losses).await.map_err(|error| error.explain(not_accepted))
 }
 
-fn not_accepted(risk: Risk) -> Failure {
+pub(super) fn not_accepted(risk: Risk) -> Failure {
     match risk {
         Risk::CopyMayRun(clusters) => {
             Failure::new(t!("failover-alive", clusters = listed(clusters)))

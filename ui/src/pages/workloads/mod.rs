@@ -11,4 +11,5 @@ pub mod new_workload;
 pub mod outages;
 pub mod pods;
 pub mod secrets;
+pub mod site_failover;
 pub mod workload;

@@ -22,7 +22,7 @@ use crate::parts::{failed, listing, path, section};
 use crate::server::input::Input;
 
 /// The box that accepts each loss.
-const BOXES: [(Loss, &str); 3] = [
+pub(super) const BOXES: [(Loss, &str); 3] = [
     (Loss::DataLoss, "accept-loss"),
     (Loss::NoStandby, "no-standby"),
     (Loss::EmptyVolumes, "start-empty"),
@@ -147,8 +147,7 @@ pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failur
         Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
     let request = Request { emergency, ..request(name, form)? };
     let (how, workload) = (request.how, request.workload.clone());
-    let losses: Vec<Loss> =
-        BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect();
+    let losses = accepted(form);
 
     if !form.get("standby").is_empty() {
         return choose_standby(ui, &request, form, &losses).await;
@@ -295,7 +294,12 @@ fn label(risk: &Risk) -> String {
     }
 }
 
-fn not_accepted(risk: Risk) -> Failure {
+/// Returns the losses whose boxes are ticked.
+pub(super) fn accepted(form: &Input) -> Vec<Loss> {
+    BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect()
+}
+
+pub(super) fn not_accepted(risk: Risk) -> Failure {
     let problem = match risk {
         Risk::CopyMayRun(clusters) => t!("failover-alive", clusters = listed(clusters)),
         Risk::MissingRows(successor) => {
