@@ -95,9 +95,9 @@ groups:
     labels: {severity: page}
     annotations:
       summary: '{{ or $labels.workload (printf "%.0f Fachverfahren" $value) }}: Ein ausgeschlossenes Mitglied kennt ein Geheimnis{{ with $labels.site }} (Standort {{ . }}){{ end }}.'
-      action: 'Was zu ersetzen ist und wie, zeigt: verbund audit report'
+      action: 'Was zu ersetzen ist und wie, zeigt: verbund describe exclusion --org {{ $labels.organisation }}'
       summary_en: '{{ or $labels.workload (printf "%.0f workloads" $value) }}: an excluded member knows a secret{{ with $labels.site }} (site {{ . }}){{ end }}.'
-      action_en: 'To see what to replace and how, run: verbund audit report'
+      action_en: 'To see what to replace and how, run: verbund describe exclusion --org {{ $labels.organisation }}'
   - alert: VerbundDrainWaits
     expr: verbund:workload_alert{event="drain-waits"}
     for: 5m
