@@ -259,15 +259,13 @@ pub enum Command {
         /// Description of the offered service.
         document: Document,
     },
-    /// A Cloud-Service-Anbieter deletes a catalogue entry of its organisation. A coordinator can
-    /// delete any entry.
+    /// A Cloud-Service-Anbieter deletes a catalogue entry of its organisation; a coordinator any entry.
     DeleteCatalogueEntry {
         /// Name of the entry.
         name: CatalogueName,
     },
 
-    /// A Plattformbetreiber sets the properties of its site that determine which workloads may run
-    /// there.
+    /// A Plattformbetreiber sets the properties of its site that determine which workloads it may run.
     SetSiteFacts {
         /// Name of the site.
         site: SiteName,
@@ -344,8 +342,7 @@ pub enum Command {
         epoch: u64,
     },
 
-    /// A Softwarebetreiber creates or replaces a workload of its organisation. The workload is
-    /// placed at once.
+    /// A Softwarebetreiber creates or replaces a workload of its organisation. It is placed at once.
     ApplyWorkload {
         /// Name of the workload.
         name: WorkloadName,
@@ -494,8 +491,7 @@ pub enum Command {
         name: TicketName,
     },
 
-    /// A Cloud-Service-Kunde consents to the processing of its data at certain sites, or changes
-    /// these sites.
+    /// A Cloud-Service-Kunde consents to the processing of its data at certain sites, or changes them.
     GiveConsent {
         /// The consent.
         consent: Consent,
@@ -512,13 +508,9 @@ pub enum Command {
         finding: VoterFinding,
         /// The signed statements of the voters.
         statements: Vec<SignedFinding>,
-        /// Time at which the node last heard the lost site or the agent, in milliseconds since 1970.
-        /// Only reports of outages use it. Needs log format 8.
-        #[serde(
-            default,
-            skip_serializing_if = "Option::is_none",
-            deserialize_with = "crate::resource::some"
-        )]
+        /// When the node last heard the site or agent, in milliseconds since 1970. Needs log format 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::resource::some")]
         #[schemars(with = "Millis")]
         last_contact: Option<Millis>,
     },
@@ -657,8 +649,7 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         site: Option<SiteName>,
     },
-    /// An administrator changes the name or contact of its organisation. Missing fields stay as
-    /// they are.
+    /// An administrator changes the name or contact of its organisation. Missing fields stay.
     UpdateOrganisation {
         /// Name of the organisation.
         organisation: OrgName,
