@@ -40,6 +40,7 @@ fn required(command: &Command) -> String {
         "exception" if argument.get_id() == "workload" => true,
         "recover" if argument.get_id() == "reason" => true,
         "change" if argument.get_id() == "name" => true,
+        "report" if ["directive", "out"].contains(&argument.get_id().as_str()) => true,
         _ => argument.is_required_set(),
     };
     let typed = |argument: &Arg| match argument.get_long() {
