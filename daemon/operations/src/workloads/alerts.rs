@@ -136,7 +136,7 @@ pub fn for_operator(workload: &WorkloadName, alert: &Alert) -> (String, String) 
         Event::Stopped => (t!("alert-stopped", cluster = cluster), "verbund status".to_owned()),
         Event::Nowhere => (t!("alert-nowhere"), format!("verbund why {workload}")),
         Event::SecretExposed => {
-            (t!("alert-secret-exposed"), "verbund get secrets --to-rotate".to_owned())
+            (t!("alert-secret-exposed"), "verbund describe exclusion".to_owned())
         }
         Event::FailedOver => (
             t!("alert-failed-over", site = site),
