@@ -164,7 +164,9 @@ impl Http {
         body: Bytes,
         timeout: Duration,
     ) -> Result<Response<Incoming>, ApiError> {
-        let connection = self.connection().await?;
+        // Connecting needs a large future. Unboxed, it would be part of that of every caller, and a
+        // command with many parallel requests would overflow the stack.
+        let connection = Box::pin(self.connection()).await?;
         let site = connection.site.clone();
 
         let mut response =

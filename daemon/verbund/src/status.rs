@@ -84,8 +84,11 @@ async fn show(
     let stored =
         async { if is_excluded(status) { Stored::default() } else { Stored::read(client).await } };
 
-    let (mut placings, waiting, stored) =
-        tokio::join!(issues_of_placings(client, status), waiting, stored);
+    let (mut placings, waiting, stored) = tokio::join!(
+        Box::pin(issues_of_placings(client, status)),
+        Box::pin(waiting),
+        Box::pin(stored)
+    );
     placings.extend(verbund_operations::status::issues_of_rules(client, status, others).await);
 
     let elsewhere = elsewhere(status, others);
