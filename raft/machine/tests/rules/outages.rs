@@ -123,7 +123,7 @@ fn loss_of_a_site_counts_from_the_last_contact_until_a_copy_is_ready() {
     assert_eq!(outage.cause, OutageCause::SiteLost { site: name(&site) });
     assert_eq!((outage.began, outage.is_begin_known), (last_contact, true));
     assert_eq!((outage.ended, outage.rto), (Some(scene.now()), 60));
-    assert_eq!(events(&outage), "SiteLost LeaseEnded Started Ready");
+    assert_eq!(events(&outage), "SiteLost LeaseEnded Stopping Started Ready");
     assert_eq!(outage.change, Some(scene.scenario.placement("w").change));
 
     let state = &scene.scenario.federation.state;
@@ -148,7 +148,7 @@ fn decision_names_its_author() {
     scene.as_owner(Command::Failover { workload: name("w"), to: None, accept_loss: false });
 
     let outage = scene.outage();
-    assert_eq!(events(&outage), "SiteLost LeaseEnded Waiting FailoverOrdered Started");
+    assert_eq!(events(&outage), "SiteLost LeaseEnded Waiting FailoverOrdered Stopping Started");
     let deciders = outage.steps.into_iter().filter_map(|step| Some(step.by?.owner));
     assert!(deciders.eq([KeyOwner::User { organisation: name("kost"), user: name("ada") }]));
 }
