@@ -259,7 +259,7 @@ fn expect_evidence(federation: &Federation, context: &str, lost: usize) {
     let confirmed = format!("{}/admin confirmed that the copy on", site.organisation);
     let page = std::fs::read_to_string(cli.path("outage.html")).unwrap();
     assert!(text.contains(&confirmed) && page.contains(&confirmed), "{text}");
-    call("audit report --workload fenced --out outage.html").expect(1);
+    call("audit report --workload fenced --out outage.html").expect(2);
     call("audit report --workload fenced 1").expect(1);
     call("audit report --workload unknown").expect(1);
 
