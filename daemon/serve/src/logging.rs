@@ -3,30 +3,31 @@
 use std::fmt;
 
 use tracing::field::Field;
-use tracing::{Event, Metadata, Subscriber};
-use tracing_subscriber::filter::{FilterExt as _, LevelFilter, Targets};
-use tracing_subscriber::layer::{Context, Filter};
+use tracing::{Event, Subscriber};
+use tracing_subscriber::filter::{LevelFilter, Targets};
+use tracing_subscriber::layer::{Context, Layer};
 use tracing_subscriber::prelude::*;
+use tracing_subscriber::registry::LookupSpan;
 
 use verbund_config::{Log, LogFormat};
 
 /// Sets up logging. Only the first call has an effect.
 pub fn init(log: Log) {
-    let filter = filter(LevelFilter::from_level(log.level.filter()));
+    let registry = filtered(LevelFilter::from_level(log.level.filter()));
     let layer = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
-    let registry = tracing_subscriber::registry();
     let set = match log.format {
-        LogFormat::Text => registry.with(layer.with_ansi(false).with_filter(filter)).try_init(),
-        LogFormat::Json => {
-            registry.with(layer.json().flatten_event(true).with_filter(filter)).try_init()
-        }
+        LogFormat::Text => registry.with(layer.with_ansi(false)).try_init(),
+        LogFormat::Json => registry.with(layer.json().flatten_event(true)).try_init(),
     };
     // A subscriber that already exists is kept.
     drop(set);
 }
 
-fn filter<S: Subscriber>(level: LevelFilter) -> impl Filter<S> {
-    targets(level).and(AbandonedQuestions { are_logged: level > LevelFilter::INFO })
+/// The filters are global. A filter of one layer that rejects an event by its content would also
+/// suppress the next event.
+fn filtered(level: LevelFilter) -> impl Subscriber + for<'a> LookupSpan<'a> + Send + Sync {
+    let abandoned = AbandonedQuestions { are_logged: level > LevelFilter::INFO };
+    tracing_subscriber::registry().with(targets(level)).with(abandoned)
 }
 
 /// openraft logs an error if it answers `with_raft_state` after the caller has stopped waiting, as
@@ -35,20 +36,8 @@ struct AbandonedQuestions {
     are_logged: bool,
 }
 
-impl<S> Filter<S> for AbandonedQuestions {
-    fn enabled(&self, _: &Metadata<'_>, _: &Context<'_, S>) -> bool {
-        true
-    }
-
-    fn callsite_enabled(&self, _: &'static Metadata<'static>) -> tracing::subscriber::Interest {
-        tracing::subscriber::Interest::always()
-    }
-
-    fn max_level_hint(&self) -> Option<LevelFilter> {
-        Some(LevelFilter::TRACE)
-    }
-
-    fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
+impl<S: Subscriber> Layer<S> for AbandonedQuestions {
+    fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         let mut is_abandoned = false;
         if !self.are_logged && event.metadata().target() == "openraft::raft" {
             event.record(&mut |_: &Field, value: &dyn fmt::Debug| {
@@ -88,7 +77,7 @@ mod tests {
 
     struct Count(Arc<AtomicUsize>);
 
-    impl<S: Subscriber> tracing_subscriber::Layer<S> for Count {
+    impl<S: Subscriber> Layer<S> for Count {
         fn on_event(&self, _: &Event<'_>, _: Context<'_, S>) {
             self.0.fetch_add(1, Ordering::Relaxed);
         }
@@ -98,8 +87,8 @@ mod tests {
     fn abandoned_question_to_raft_is_logged_only_for_debugging() {
         let logged = |level, message: &str| {
             let count = Arc::new(AtomicUsize::new(0));
-            let layer = Count(Arc::clone(&count)).with_filter(filter(level));
-            tracing::subscriber::with_default(tracing_subscriber::registry().with(layer), || {
+            let subscriber = filtered(level).with(Count(Arc::clone(&count)));
+            tracing::subscriber::with_default(subscriber, || {
                 tracing::error!(target: "openraft::raft", "with_raft_state: {message}");
             });
             count.load(Ordering::Relaxed)
