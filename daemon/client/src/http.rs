@@ -132,6 +132,16 @@ impl Http {
         }
     }
 
+    /// Reads the coordinators, if the connected site is the pinned one. A site that was not told of
+    /// its exclusion still knows the coordinators who have signed it. Ignores errors.
+    pub async fn learn_coordinators(&self) {
+        let open = self.connection.lock().await.clone();
+        if let Some(open) = open.filter(|open| self.routes.is_own(open.at)) {
+            let asked = Box::pin(self.routes.exclusions().ask_coordinators(&open));
+            drop(tokio::time::timeout(READ_TIMEOUT, asked).await);
+        }
+    }
+
     /// Returns the name of the connected site, from its certificate.
     pub async fn site(&self) -> Option<SiteName> {
         let connection = self.connection.lock().await;

@@ -270,6 +270,7 @@ impl Client {
     pub async fn statuses(&self) -> Result<(Status, Vec<Status>), Failure> {
         let status = self.status().await?;
         let known = self.exclusions();
+        self.reader().await?.learn_coordinators().await;
 
         let (others, refusing) = self.ask_others(&status.site).await;
         join_all(refusing.iter().map(|site| self.log_in_and_ask(site, true))).await;

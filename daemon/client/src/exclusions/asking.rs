@@ -54,13 +54,19 @@ impl Exclusions {
             self.note_genesis(&genesis);
         }
         if lacks_set && witness.is_none() {
-            let path = format!("/v1/{}?consistency=stale", Kind::Federation.plural());
-            if let Some(found) = connection.get(&path).await?.and_then(|list| federation(&list)) {
-                self.note_coordinators(&found.coordinators);
-            }
+            self.ask_coordinators(connection).await?;
         }
 
         held.iter().for_each(|one| self.hear(&one.signed, witness));
+        Ok(())
+    }
+
+    /// Asks the pinned site for its coordinators. Needs no quorum.
+    pub(crate) async fn ask_coordinators(&self, pinned: &Connection) -> Result<(), ApiError> {
+        let path = format!("/v1/{}?consistency=stale", Kind::Federation.plural());
+        if let Some(found) = pinned.get(&path).await?.and_then(|list| federation(&list)) {
+            self.note_coordinators(&found.coordinators);
+        }
         Ok(())
     }
 }
@@ -159,5 +165,7 @@ async fn accepts(site: &Arc<Routes>, identity: Option<Arc<LiveIdentity>>) -> boo
         return false;
     }
     let http = Http::new(Arc::clone(site), identity);
-    !matches!(timeout(INTERVAL, http.connection()).await, Ok(Err(error)) if is_refused_handshake(&error))
+    let connected = timeout(INTERVAL, http.connection()).await;
+    http.learn_coordinators().await;
+    !matches!(connected, Ok(Err(error)) if is_refused_handshake(&error))
 }

@@ -105,6 +105,18 @@ async fn site_that_admits_its_exclusion_answers_no_read() {
 }
 
 #[tokio::test]
+async fn exclusion_by_new_coordinators_counts_if_the_pinned_site_was_not_told() {
+    let (nord, sued) = (Site::start().await, Site::named("sued").await);
+    let coordinator = Coordinator::of_set(2);
+    coordinator.is_reported_by(&nord);
+    sued.hold_directive(coordinator.excludes("nord"));
+
+    let client = client(&nord, &[&nord, &sued]);
+    ask_each(&client).await;
+    assert_eq!(excluded(&client), ["nord"]);
+}
+
+#[tokio::test]
 async fn another_site_cannot_invent_an_exclusion() {
     let (nord, evil) = (Site::start().await, Site::named("evil").await);
     let (real, client) = (Coordinator::of_set(2), client(&nord, &[&nord, &evil]));
