@@ -11,14 +11,14 @@ use verbund_client::{Client, now, say};
 use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, Hash, SiteName, WorkloadName};
 use verbund_operations::action::Loss;
-use verbund_operations::workloads::moves::{Preview, site};
+use verbund_operations::workloads::moves::{Preview, Risk, site};
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::progress::hint;
 use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{listed, local, t};
 use verbund_view::{Table, clean_line};
 
-use super::moves::{Agreed, Follow, not_accepted};
+use super::moves::{self, Agreed, Follow};
 use crate::app::App;
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -29,6 +29,8 @@ enum State {
     Serving,
     /// It was not decided, or does not start although it was.
     Down,
+    /// The decision was sent, but not answered.
+    Unknown,
 }
 
 /// What happens to one workload.
@@ -39,7 +41,7 @@ struct Row {
     /// What may be lost.
     warnings: Vec<String>,
     state: State,
-    /// Why it is down.
+    /// Why it is down, or why its state is unknown.
     reason: Option<String>,
     #[serde(skip)]
     terms: Option<Hash>,
@@ -112,6 +114,14 @@ async fn start(
     Ok(started)
 }
 
+/// The row's warnings already describe the volumes, so the reason only names them.
+fn not_accepted(risk: Risk) -> Failure {
+    let Risk::MissingVolumes(volumes) = &risk else { return moves::not_accepted(risk) };
+    let (workload, objects) = (volumes.workload.as_str(), volumes.objects.as_str());
+    Failure::new(t!("volumes-not-agreed", workload = workload, objects = objects))
+        .remedy(t!("accept-remedy", loss = Loss::EmptyVolumes.name()))
+}
+
 /// Shows the progress until all workloads serve. The outcome of the others is unknown afterwards.
 async fn wait(client: &Client, rows: &mut [Row], started: BTreeMap<String, u64>) {
     let mut last = BTreeMap::new();
@@ -165,17 +175,24 @@ impl Row {
 
     fn fail(&mut self, failure: &Failure) {
         let parts: Vec<&str> = [failure.problem()].into_iter().chain(failure.remedies()).collect();
-        (self.state, self.reason, self.exit) =
-            (State::Down, Some(parts.join("; ")), failure.exit());
+        let state = if failure.exit() == Exit::Unknown { State::Unknown } else { State::Down };
+        (self.state, self.reason, self.exit) = (state, Some(parts.join("; ")), failure.exit());
+    }
+
+    fn problem(&self) -> Option<String> {
+        let reason = self.reason.as_deref()?;
+        Some(match self.state {
+            State::Unknown => reason.to_owned(),
+            _ => t!("deciding-stays", reason = reason),
+        })
     }
 
     fn show(&self) {
         let target = self.target.as_ref().map(|to| format!(" → {to}")).unwrap_or_default();
         say(&format!("  {}{target}", self.workload));
 
-        let reason =
-            self.reason.as_ref().map(|reason| t!("deciding-stays", reason = reason.as_str()));
-        for line in self.warnings.iter().chain(&reason).flat_map(|text| text.lines()) {
+        let problem = self.problem();
+        for line in self.warnings.iter().chain(&problem).flat_map(|text| text.lines()) {
             say(&format!("      {}", clean_line(line)));
         }
     }
@@ -187,9 +204,9 @@ fn table(rows: &[Row]) -> String {
     }
     let mut table = Table::new(vec![t!("column-workload"), t!("page-to"), t!("column-result")]);
     for row in rows {
-        let result = match (row.state, &row.reason) {
+        let result = match (row.state, row.problem()) {
             (State::Serving, _) => t!("phase-ready"),
-            (_, Some(reason)) => t!("deciding-stays", reason = reason.as_str()),
+            (_, Some(problem)) => problem,
             _ => t!("deciding-started"),
         };
         let target = row.target.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);

@@ -136,25 +136,21 @@ async fn submit_one(
     terms: Hash,
     accepted: &[Loss],
 ) -> Result<u64, SubmitError<Risk>> {
-    let changed = || Failure::new(t!("deciding-changed")).remedy(t!("deciding-changed-remedy"));
     let placement = client.get(Kind::Placement, name.as_str()).await?.ok_or_else(changed)?;
     let read = placement.value.metadata.resource_version;
 
     // The failovers before this one may have taken its place.
-    let preview = preview_one(client, name.clone()).await?;
-    if preview.terms() != terms {
-        return Err(changed().into());
-    }
-
-    // The log gets a consent only for the workloads whose preview has asked for it.
-    let needed = |loss: &&Loss| preview.risks.iter().any(|risk| risk.loss() == Some(**loss));
-    let accepted: Vec<Loss> = accepted.iter().filter(needed).copied().collect();
+    let change = preview_one(client, name.clone()).await?.change_as_shown(terms, accepted)?;
     let precondition = Some(Precondition::Version(read));
 
-    Ok(match client.write_if(Change { precondition, ..preview.change(&accepted)? }).await? {
+    Ok(match client.write_if(Change { precondition, ..change }).await? {
         Accepted::Changed { version } | Accepted::Unchanged { version } => version,
         _ => read,
     })
+}
+
+fn changed() -> Failure {
+    Failure::new(t!("deciding-changed")).remedy(t!("deciding-changed-remedy"))
 }
 
 /// Passes each state of the started workloads to `each`, with the result once it serves or waits
@@ -230,6 +226,23 @@ impl Preview {
             _ => risk.loss().map(|_| format!("{risk:?}")),
         });
         sha256(format!("{:?}", (from, to, effects, losses.collect::<Vec<_>>())).as_bytes())
+    }
+
+    /// Returns the change that starts the failover. Fails if it no longer has the `terms` that the
+    /// user has seen, or if a loss is not accepted.
+    pub(super) fn change_as_shown(
+        &self,
+        terms: Hash,
+        accepted: &[Loss],
+    ) -> Result<Change, SubmitError<Risk>> {
+        if self.terms() != terms {
+            return Err(changed().into());
+        }
+
+        // The log gets a consent only for the workloads whose preview has asked for it.
+        let needed = |loss: &&Loss| self.risks.iter().any(|risk| risk.loss() == Some(**loss));
+        let accepted: Vec<Loss> = accepted.iter().filter(needed).copied().collect();
+        self.change(&accepted)
     }
 
     fn planned(&self) -> Option<&Placement> {

@@ -180,6 +180,36 @@ fn failover_without_risks_accepts_no_loss() {
     assert!(matches!(change.command, Command::Failover { accept_loss: false, .. }));
 }
 
+fn failover_from_lost_site(state: &str, rows_until: u64) -> Preview {
+    let mut facts = facts();
+    site_is_lost(&mut facts);
+    facts.replication = Some(replication(state, Some(rows_until)));
+    Preview::of(request(Move::Failover), facts)
+}
+
+#[test]
+fn site_failover_accepts_data_loss_only_where_the_preview_names_it() {
+    let command = |state: &str, accepted: &[Loss]| {
+        let preview = failover_from_lost_site(state, 5);
+        preview.change_as_shown(preview.terms(), accepted).map(|change| change.command)
+    };
+
+    let (lagging, current) =
+        (command("detached", &[Loss::DataLoss]), command("current", &[Loss::DataLoss]));
+    assert!(matches!(lagging, Ok(Command::Failover { accept_loss: true, .. })));
+    assert!(matches!(current, Ok(Command::Failover { accept_loss: false, .. })));
+    assert!(matches!(command("detached", &[]), Err(SubmitError::NotAccepted(_))));
+}
+
+#[test]
+fn site_failover_refuses_a_loss_that_has_grown_since_the_preview() {
+    for shown in [failover_from_lost_site("current", 5), failover_from_lost_site("detached", 9)] {
+        let present = failover_from_lost_site("detached", 5);
+        let refused = present.change_as_shown(shown.terms(), &[Loss::DataLoss]);
+        assert!(matches!(refused, Err(SubmitError::Failed(_))), "{refused:?}");
+    }
+}
+
 #[test]
 fn only_an_emergency_moves_outside_a_window() {
     let preview = |emergency: Option<&str>| {
