@@ -34,6 +34,9 @@ pub enum Event {
     Nowhere,
     /// An excluded member knows the values of one of its secrets.
     SecretExposed,
+    /// Its secrets were replaced after an exclusion, but not the access data of its order. Only
+    /// the customer gets this event.
+    AccessOutdated,
     /// It has recently moved by itself after a failure.
     FailedOver,
     /// It has a copy on a cordoned cluster. The log does not know whether a drain has run.
@@ -49,6 +52,7 @@ impl Event {
             Self::Stopped => "stopped",
             Self::Nowhere => "nowhere",
             Self::SecretExposed => "secret-exposed",
+            Self::AccessOutdated => "access-outdated",
             Self::FailedOver => "failed-over",
             Self::DrainWaits => "drain-waits",
         }
@@ -67,7 +71,11 @@ impl Event {
         match self {
             Self::Nowhere => 2 * MINUTE,
             Self::DrainWaits => 5 * MINUTE,
-            Self::DecisionAwaited | Self::Stopped | Self::SecretExposed | Self::FailedOver => 0,
+            Self::DecisionAwaited
+            | Self::Stopped
+            | Self::SecretExposed
+            | Self::AccessOutdated
+            | Self::FailedOver => 0,
         }
     }
 }
@@ -222,7 +230,11 @@ impl Conditions {
             .map(|copy| &copy.cluster);
 
         if placement.waiting == Some(Waiting::Person) {
-            return Some(self.alert(Event::DecisionAwaited, down.or(placement.home.as_ref())));
+            let cluster = down.or(placement.home.as_ref());
+            let alert = self.alert(Event::DecisionAwaited, cluster);
+            // With a site, the mail advises `failover --site`, which needs a lost or excluded one.
+            let is_gone = cluster.is_some_and(|cluster| self.gone_since(cluster).is_some());
+            return Some(if is_gone { alert } else { Alert { site: None, ..alert } });
         }
         let event = if down.is_some() { Event::Stopped } else { Event::Nowhere };
         of_role(CopyRole::Active).all(|copy| self.is_down(copy)).then(|| self.alert(event, down))

@@ -149,7 +149,13 @@ async fn exclusion(federation: &Federation, events: &Receiver<Message>) -> Resul
     visitor.until("/", &[exposed])?;
 
     let series = r#"event="secret-exposed",organisation="o1",workload="melde-db",site="s1""#;
-    until_metric(federation, 1, series).await.map(drop)
+    until_metric(federation, 1, series).await?;
+
+    // The customer does not get values that are set by hand.
+    let value = market.file("new-value", "changed")?;
+    let values = format!("--from-file POSTGRES_USER={value} --from-file POSTGRES_PASSWORD={value}");
+    market.run("owner", &format!("secret set zugang --workload melde-db --yes {values}"))?;
+    until_event(events, "melde-db", Some("access-outdated")).map(drop)
 }
 
 /// Returns the next event about a name that has this alert, or with `None` that has no alert. Fails

@@ -78,6 +78,12 @@ fn lost_site_stops_a_workload_until_a_decision_is_awaited() {
 }
 
 #[test]
+fn awaited_decision_does_not_name_a_site_that_is_present() {
+    let conditions = Conditions { open_leases: BTreeMap::new(), ..well() };
+    assert_eq!(told(&conditions, &at_nord(json!("person"))), ["decision-awaited"]);
+}
+
+#[test]
 fn ended_lease_stops_a_workload() {
     for (generation, open) in [(1, false), (2, true)] {
         let mut conditions = Conditions { open_leases: BTreeMap::new(), ..well() };

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures::FutureExt as _;
 use verbund_api::alerts::{Alert, Conditions, Event};
 use verbund_client::now;
 use verbund_model::catalogue::Order;
@@ -16,10 +17,12 @@ use verbund_model::{OrgName, WorkloadName};
 use verbund_texts::{millis_of, t};
 
 use crate::cache::mirror::Mirror;
+use crate::members::checklist::access::{Access, Notice};
 
 /// The kinds that the mirror needs.
 pub const KINDS: &[Kind] = &[
     Kind::Cluster,
+    Kind::Directive,
     Kind::Lease,
     Kind::Order,
     Kind::Organisation,
@@ -54,15 +57,6 @@ impl Alerts {
             let placement = mirror.one_typed::<Placement>(Kind::Placement, workload.name.as_str());
             conditions.alerts(workload, placement.as_deref(), now)
         };
-        // Only the operator can end a drain. Shared secrets are not a customer's credentials.
-        let for_customer = |workload: &Workload, is_shared: bool| {
-            let mut alerts = about(workload);
-            alerts.retain(|alert| {
-                alert.event != Event::DrainWaits
-                    && !(is_shared && alert.event == Event::SecretExposed)
-            });
-            alerts
-        };
 
         let workloads = mirror.typed::<Workload>(Kind::Workload);
         for workload in workloads.iter().filter(|workload| workload.organisation == *own) {
@@ -75,15 +69,36 @@ impl Alerts {
             let workload = shared
                 .or(order.has_workload.then_some(&order.name))
                 .and_then(|name| mirror.one_typed::<Workload>(Kind::Workload, name.as_str()));
-            if let Some(workload) = workload {
-                all.services.insert(order.name.clone(), for_customer(&workload, shared.is_some()));
+            let mut alerts = workload.map(|workload| about(&workload)).unwrap_or_default();
+
+            // Only the operator can end a drain. Not every secret is a customer's credential.
+            alerts.retain(|alert| !matches!(alert.event, Event::DrainWaits | Event::SecretExposed));
+            if conditions.needs_secrets() {
+                alerts.extend(about_access(mirror, order));
+                alerts.sort();
             }
+            all.services.insert(order.name.clone(), alerts);
         }
 
         all.workloads.retain(|_, alerts| !alerts.is_empty());
         all.services.retain(|_, alerts| !alerts.is_empty());
         all
     }
+}
+
+/// Returns the alert that matches the notice on the order's page. A mirror lacks the order's
+/// history, so any change of the order after the exclusion counts as new access data.
+fn about_access(mirror: &Mirror, order: &Order) -> Option<Alert> {
+    let (version, _) = mirror.version(Kind::Order, order.name.as_str())?;
+    // A mirror answers at once.
+    let notice = Notice::read(mirror, order, version, &[]).now_or_never()?.ok()??;
+
+    let event = match notice.access {
+        Access::Known => Event::SecretExposed,
+        Access::Outdated => Event::AccessOutdated,
+        Access::Renewed(_) => return None,
+    };
+    Some(Alert { event, site: None, cluster: None })
 }
 
 fn conditions(mirror: &Mirror, now: Millis) -> Conditions {
@@ -135,7 +150,7 @@ pub fn for_operator(workload: &WorkloadName, alert: &Alert) -> (String, String) 
         }
         Event::Stopped => (t!("alert-stopped", cluster = cluster), "verbund status".to_owned()),
         Event::Nowhere => (t!("alert-nowhere"), format!("verbund why {workload}")),
-        Event::SecretExposed => {
+        Event::SecretExposed | Event::AccessOutdated => {
             (t!("alert-secret-exposed"), "verbund describe exclusion".to_owned())
         }
         Event::FailedOver => (
@@ -154,6 +169,7 @@ pub fn for_customer(event: Event) -> String {
     match event {
         Event::DecisionAwaited => t!("alert-service-awaits-decision"),
         Event::SecretExposed => t!("alert-service-exposed"),
+        Event::AccessOutdated => t!("alert-service-outdated"),
         Event::FailedOver => t!("alert-service-failed-over"),
         Event::Stopped | Event::Nowhere | Event::DrainWaits => t!("page-means-down"),
     }

@@ -10,6 +10,7 @@ alert-next = { $text } Weiter mit: { $command }
 alert-none = Kein Alarm ist mehr offen.
 alert-service-awaits-decision = Der Dienst ist von einem Ausfall betroffen. Sein Anbieter muss über den Failover entscheiden.
 alert-service-exposed = Ein ausgeschlossenes Mitglied konnte die Zugangsdaten dieses Dienstes lesen. Sein Anbieter muss sie ersetzen.
+alert-service-outdated = Der Anbieter hat nach einem Ausschluss Geheimnisse dieses Dienstes geändert, Ihnen aber keine neuen Zugangsdaten gegeben. Bitten Sie ihn darum.
 alert-service-failed-over = Der Dienst ist nach einem Ausfall oder Ausschluss automatisch umgezogen.
 alerts-of-workloads = Neues zu Ihren Fachverfahren
 alerts-reply = { $provider } hat auf eine offene Störung geantwortet ({ $at }).

@@ -10,6 +10,7 @@ alert-next = { $text } Next: { $command }
 alert-none = No alert is left.
 alert-service-awaits-decision = The service is affected by a failure. Its provider must decide about the failover.
 alert-service-exposed = An excluded member could read the credentials of this service. Its provider must replace them.
+alert-service-outdated = The provider has changed secrets of this service after an exclusion, but has not given you new credentials. Ask the provider for them.
 alert-service-failed-over = The service has moved automatically after a failure or an exclusion.
 alerts-of-workloads = News about your workloads
 alerts-reply = { $provider } has replied to an open incident ({ $at }).
