@@ -76,6 +76,14 @@ pub struct EventsQuery {
     cluster: Option<ClusterName>,
 }
 
+/// A request that names only a workload, and perhaps a cluster.
+type PlainRequest = (
+    Caller,
+    HeaderMap,
+    Result<Path<String>, PathRejection>,
+    Result<Query<EventsQuery>, QueryRejection>,
+);
+
 pub fn describe_logs(to: &mut Description) {
     of_workload(to.get(
         "/v1/workloads/{name}/logs",
@@ -142,18 +150,13 @@ pub fn describe_events(to: &mut Description) {
 /// Returns the Kubernetes events of a workload's objects.
 pub async fn events<F: Federation>(
     State(service): State<Arc<Service<F>>>,
-    caller: Caller,
-    headers: HeaderMap,
-    path: Result<Path<String>, PathRejection>,
-    parsed: Result<Query<EventsQuery>, QueryRejection>,
+    request: PlainRequest,
 ) -> Result<Response, Problem> {
-    reader_name(&caller)?;
-    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
     let found = |found| match found {
         AgentAnswer::Events(events) => Some(events),
         _ => None,
     };
-    answer(&service, &caller, &headers, (Question::Events(workload), cluster), found).await
+    answer_plain(&service, request, Question::Events, found).await
 }
 
 pub fn describe_rollout(to: &mut Description) {
@@ -173,18 +176,13 @@ pub fn describe_rollout(to: &mut Description) {
 /// Returns the progress of a workload's active copies.
 pub async fn rollout<F: Federation>(
     State(service): State<Arc<Service<F>>>,
-    caller: Caller,
-    headers: HeaderMap,
-    path: Result<Path<String>, PathRejection>,
-    parsed: Result<Query<EventsQuery>, QueryRejection>,
+    request: PlainRequest,
 ) -> Result<Response, Problem> {
-    reader_name(&caller)?;
-    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
     let found = |found| match found {
         AgentAnswer::Rollout(rollout) => Some(rollout),
         _ => None,
     };
-    answer(&service, &caller, &headers, (Question::Rollout(workload), cluster), found).await
+    answer_plain(&service, request, Question::Rollout, found).await
 }
 
 pub fn describe_pods(to: &mut Description) {
@@ -204,18 +202,13 @@ pub fn describe_pods(to: &mut Description) {
 /// Returns the objects and pods of a workload's copies.
 pub async fn pods<F: Federation>(
     State(service): State<Arc<Service<F>>>,
-    caller: Caller,
-    headers: HeaderMap,
-    path: Result<Path<String>, PathRejection>,
-    parsed: Result<Query<EventsQuery>, QueryRejection>,
+    request: PlainRequest,
 ) -> Result<Response, Problem> {
-    reader_name(&caller)?;
-    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
     let found = |found| match found {
         AgentAnswer::Pods(inventory) => Some(inventory),
         _ => None,
     };
-    answer(&service, &caller, &headers, (Question::Pods(workload), cluster), found).await
+    answer_plain(&service, request, Question::Pods, found).await
 }
 
 /// The query for a workload's data.
@@ -442,6 +435,17 @@ fn proof(headers: &HeaderMap) -> Result<AskedBy, Problem> {
     };
     let value = headers.get(VERBUND_ASKED).ok_or_else(|| wrong(|| t!("problem-not-signed")))?;
     read_asked(value.as_bytes()).ok_or_else(|| wrong(|| t!("problem-unreadable-proof")))
+}
+
+async fn answer_plain<F: Federation, T: Serialize>(
+    service: &Arc<Service<F>>,
+    (caller, headers, path, parsed): PlainRequest,
+    question: fn(WorkloadName) -> Question,
+    take: impl Fn(AgentAnswer) -> Option<Vec<T>>,
+) -> Result<Response, Problem> {
+    reader_name(&caller)?;
+    let (workload, cluster) = (workload_name(path)?, query(parsed)?.cluster);
+    answer(service, &caller, &headers, (question(workload), cluster), take).await
 }
 
 async fn answer<F: Federation, T: Serialize>(
