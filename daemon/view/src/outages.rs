@@ -78,7 +78,8 @@ pub fn facts(report: &Report) -> Table {
 }
 
 /// Adds the RPO, and the data that may be missing.
-pub(crate) fn add_data(table: &mut Table, Report { outage, rpo_result, .. }: &Report) {
+pub(crate) fn add_data(table: &mut Table, report: &Report) {
+    let Report { outage, rpo_result, .. } = report;
     let rpo = match rpo_result {
         GoalResult::NoGoal => t!("outage-no-data"),
         result => goal(*result, outage.rpo),
@@ -86,7 +87,7 @@ pub(crate) fn add_data(table: &mut Table, Report { outage, rpo_result, .. }: &Re
     table.fact("RPO".to_owned(), rpo);
 
     for (label, data) in [(t!("outage-rows"), outage.rows), (t!("outage-files"), outage.files)] {
-        if let Some(data) = data.filter(|data| outage.ended.is_some() || *data != Missing::Nothing)
+        if let Some(data) = data.filter(|data| report.has_recovered() || *data != Missing::Nothing)
         {
             table.fact(label, missing(outage, data));
         }
@@ -141,6 +142,7 @@ pub fn doubts(report: &Report) -> impl Iterator<Item = String> {
         Doubt::SlowStop => t!("outage-doubt-stop"),
         Doubt::SomePods => t!("outage-doubt-pods"),
         Doubt::EndedByReturn => t!("outage-doubt-return"),
+        Doubt::EndedByDeletion => t!("outage-doubt-deleted"),
         Doubt::PathToUsers => t!("outage-doubt-path"),
     })
 }
@@ -216,6 +218,8 @@ fn decided(report: &Report) -> Option<String> {
     match &report.outage.cause {
         _ if !people.is_empty() => Some(listed(people)),
         _ if report.outage.change.is_none() => None,
+        // The owner's order came before the outage, so no step names it.
+        OutageCause::Drill | OutageCause::Move => None,
         OutageCause::Excluded { .. } => Some(t!("outage-decided-coordinators")),
         _ => Some(t!("outage-decided-automatically")),
     }

@@ -63,6 +63,8 @@ pub enum Doubt {
     SomePods,
     /// It ended with the site's return. The copy may have run earlier, or all the time.
     EndedByReturn,
+    /// It ended with the deletion of the workload. No copy was ready again.
+    EndedByDeletion,
     /// DNS, load balancers and ingress can delay the first answer.
     PathToUsers,
 }
@@ -96,6 +98,21 @@ impl Report {
         }
     }
 
+    /// Returns the report on an outage that still lasted when its workload was deleted. It meets no
+    /// goal.
+    fn until_deletion(outage: Outage, deleted: Millis) -> Self {
+        let mut report = Self::new(outage, deleted);
+        report.outage.ended = Some(deleted);
+        report.doubts.push(Doubt::EndedByDeletion);
+        report
+    }
+
+    /// Returns true if the outage has ended with a ready copy.
+    #[must_use]
+    pub fn has_recovered(&self) -> bool {
+        self.outage.ended.is_some() && !self.doubts.contains(&Doubt::EndedByDeletion)
+    }
+
     /// Returns the steps that people have decided.
     pub fn decisions(&self) -> impl Iterator<Item = &OutageStep> {
         self.outage.steps.iter().filter(|step| step.by.is_some())
@@ -106,11 +123,17 @@ impl Report {
 #[must_use]
 pub fn window(outage: &Outage, since: Millis) -> Window {
     use OutageEvent as E;
-    let is_end =
-        |step: &&OutageStep| matches!(step.event, E::LeaseEnded(_) | E::Stopped(_) | E::Started(_));
 
     // After a second failover in one outage, `since` may lie behind the first copy's end.
-    let end = outage.steps.iter().filter(is_end).map(|step| step.at).find(|at| *at >= since);
+    let later = || outage.steps.iter().filter(|step| step.at >= since);
+    let next = later().find(|step| matches!(step.event, E::Stopped(_) | E::Started(_)));
+    let lease = later().find(|step| matches!(step.event, E::LeaseEnded(_)));
+
+    // A copy without a guard can outlast its lease. The next one then waits for a confirmed stop.
+    let confirmed = next.filter(|step| matches!(step.event, E::Stopped(_)));
+    let first = next.into_iter().chain(lease).map(|step| step.at).min();
+    let end = confirmed.map(|step| step.at).or(first);
+
     let longest = end.or(outage.ended).unwrap_or(outage.began).saturating_sub(since);
     let shortest = if outage.is_begin_known { outage.began.saturating_sub(since) } else { 0 };
     Window { shortest, longest: longest.max(shortest) }
@@ -118,9 +141,11 @@ pub fn window(outage: &Outage, since: Millis) -> Window {
 
 fn rpo_result(outage: &Outage) -> GoalResult {
     let result = |missing: Missing, rpo: u32| match (missing, Millis::from(rpo) * 1_000) {
-        (Missing::Nothing, _) if outage.ended.is_some() => GoalResult::Met,
-        (Missing::Since(since), rpo) if window(outage, since).longest <= rpo => GoalResult::Met,
         (Missing::Since(since), rpo) if window(outage, since).shortest > rpo => GoalResult::Missed,
+        // Another failover can lose more.
+        _ if outage.ended.is_none() => GoalResult::Unknown,
+        (Missing::Nothing, _) => GoalResult::Met,
+        (Missing::Since(since), rpo) if window(outage, since).longest <= rpo => GoalResult::Met,
         _ => GoalResult::Unknown,
     };
 
@@ -198,27 +223,19 @@ impl History {
     /// Verifies an export, and returns all outages in it: also older ones than the state keeps, and
     /// those of a deleted workload.
     pub fn of_export(export: File, name: &WorkloadName) -> Result<Self, Failure> {
-        let mut all = BTreeMap::<u64, Outage>::new();
-        let mut note = |outage: &Outage| {
-            if all.get(&outage.number) != Some(outage) {
-                all.insert(outage.number, outage.clone());
-            }
-        };
-
-        // An entry changes only the newest outage.
-        let mut visit = |state: &State, _: &AuditRecord| {
-            state.outages_of(name).next_back().into_iter().for_each(&mut note);
-        };
+        let mut seen = Seen::default();
+        let mut visit =
+            |state: &State, _: &AuditRecord| seen.note(state.outages_of(name), state.time());
         let (end, state) =
             verify_state(BufReader::new(export), &Options::default(), &AwsVerifier, &mut visit)
                 .map_err(|bad| failure(&bad))?;
-        state.outages_of(name).for_each(note);
+        seen.note(state.outages_of(name), state.time());
 
-        if all.is_empty() {
+        if seen.outages.is_empty() {
             state.last_owner(name).ok_or_else(|| none(Kind::Workload, name.as_str()))?;
             check_format(state.format())?;
         }
-        let reports = all.into_values().rev().map(|one| Report::new(one, end.time)).collect();
+        let reports = seen.reports(end.time);
         Ok(Self { federation: end.federation, workload: name.clone(), reports })
     }
 
@@ -231,6 +248,45 @@ impl History {
             Failure::new(t!("outage-unknown", workload = self.workload.as_str(), number = number))
                 .remedy(t!("outage-unknown-remedy", command = command(&self.workload, None)))
         })
+    }
+}
+
+/// The outages of one workload in the states of an export, by their numbers.
+#[derive(Default)]
+struct Seen {
+    outages: BTreeMap<u64, Outage>,
+    /// The time of the workload's deletion, for each outage that lasted until then.
+    deletions: BTreeMap<u64, Millis>,
+}
+
+impl Seen {
+    /// `present` has the outages of a state, the oldest first. `now` is the time of its last entry.
+    fn note<'a>(&mut self, present: impl DoubleEndedIterator<Item = &'a Outage>, now: Millis) {
+        // An entry changes only the newest outage, but an export may begin with several.
+        let count = if self.outages.is_empty() { usize::MAX } else { 1 };
+        let mut is_deleted = true;
+
+        for outage in present.rev().take(count) {
+            is_deleted = false;
+            if self.outages.get(&outage.number) != Some(outage) {
+                self.outages.insert(outage.number, outage.clone());
+            }
+        }
+
+        let lasting = self.outages.values().next_back().filter(|last| last.ended.is_none());
+        if let Some(last) = lasting.filter(|_| is_deleted) {
+            self.deletions.entry(last.number).or_insert(now);
+        }
+    }
+
+    /// Returns the reports, the newest first.
+    fn reports(self, now: Millis) -> Vec<Report> {
+        let Self { outages, deletions } = self;
+        let report = |outage: Outage| match deletions.get(&outage.number) {
+            Some(deleted) => Report::until_deletion(outage, *deleted),
+            None => Report::new(outage, now),
+        };
+        outages.into_values().rev().map(report).collect()
     }
 }
 

@@ -103,4 +103,5 @@ outage-doubt-no-verdict = Den Beginn hat der Agent nach seiner eigenen Uhr gemel
 outage-doubt-stop = Der Ausfall zählt ab der Aufforderung zum Stoppen. Die alte Kopie kann etwas länger geantwortet haben.
 outage-doubt-pods = Eine Kopie ist nicht bereit, sobald einer ihrer Teile ausfällt. Andere Pods können geantwortet haben.
 outage-doubt-return = Der Ausfall zählt, bis die Rückkehr des Standorts festgestellt war. Die Kopie kann schon früher oder die ganze Zeit geantwortet haben.
+outage-doubt-deleted = Der Ausfall zählt bis zum Löschen des Fachverfahrens. Bis dahin wurde keine Kopie wieder als bereit gemeldet.
 outage-doubt-path = Der Ausfall zählt, bis der Agent eine Kopie als bereit gemeldet hat. DNS-Caches, Lastverteiler und Ingress können die erste Antwort an Nutzer verzögern.

@@ -103,4 +103,5 @@ outage-doubt-no-verdict = The agent reported the beginning by its own clock. The
 outage-doubt-stop = The outage counts from the order to stop. The old copy may have answered a little longer.
 outage-doubt-pods = A copy is not ready as soon as one of its parts fails. Other pods may have answered.
 outage-doubt-return = The outage counts until the voters found that the site had returned. The copy may have answered earlier, or all the time.
+outage-doubt-deleted = The outage counts until the workload was deleted. No copy had been reported as ready again.
 outage-doubt-path = The outage counts until the agent reported a copy as ready. DNS caches, load balancers and ingress can delay the first answer to a user.

@@ -56,6 +56,7 @@ fn worst_loss_decides_about_the_rpo() {
         (Outage { rows: Some(Missing::Unknown), files: nothing, ..failover() }, Unknown),
         (Outage { rows: nothing, left_volumes: true, ..failover() }, Missed),
         (Outage { rows: nothing, ended: None, ..failover() }, Unknown),
+        (Outage { rows: recent, ended: None, ..failover() }, Unknown),
     ] {
         assert_eq!(Report::new(outage.clone(), 0).rpo_result, result, "{outage:?}");
     }
@@ -69,4 +70,31 @@ fn report_names_what_the_federation_cannot_know() {
     let (cause, steps) = (OutageCause::NoLease, Vec::new());
     let unseen = Outage { cause, steps, is_begin_known: false, ended: None, ..failover() };
     assert_eq!(doubts(unseen), [Doubt::EarlierBegin, Doubt::NoVerdict]);
+}
+
+#[test]
+fn copy_without_a_guard_may_write_until_its_stop_is_confirmed() {
+    let mut outage = Outage { files: Some(Missing::Since(99_000)), ..failover() };
+    outage.steps.truncate(2);
+    let event = OutageEvent::Stopped(outage.cluster.clone());
+    outage.steps.push(OutageStep { index: 700, at: 700_000, event, by: None });
+    outage.ended = Some(710_000);
+
+    assert_eq!(window(&outage, 99_000), Window { shortest: 1_000, longest: 601_000 });
+    assert_eq!(Report::new(outage, 0).rpo_result, Unknown);
+}
+
+#[test]
+fn deletion_of_the_workload_ends_its_outage_in_an_export() {
+    let older = Outage { number: 5, ..failover() };
+    let mut seen = Seen::default();
+    seen.note([older, Outage { ended: None, ..failover() }].iter(), 121_000);
+    seen.note(std::iter::empty(), 125_000);
+    seen.note(std::iter::empty(), 500_000);
+
+    let reports = seen.reports(999_000);
+
+    let row = |one: &Report| (one.duration, one.rto_result, one.has_recovered());
+    let rows: Vec<_> = reports.iter().map(row).collect();
+    assert_eq!(rows, [(25_000, Unknown, false), (30_000, Met, true)]);
 }
