@@ -9,8 +9,9 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use serde_json::{Value, json};
 use verbund_kit::market::{CUSTOMER, DELIVERY, ENTRY, Market, ORDER, TEMPLATE};
-use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
-use verbund_model::resource::Mode;
+use verbund_kit::placements::All;
+use verbund_kit::{Browser, Federation, Operator, Placements, Process, Settings, Ui, Workload};
+use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode, Waiting};
 
 /// Widths of a screen and of a telephone, in pixels.
 const WIDTHS: [u32; 2] = [1440, 390];
@@ -18,6 +19,8 @@ const MAIN_PAGES: [&str; 6] =
     ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
 const SETTLE: Duration = Duration::from_millis(500);
+/// How long it may take until the workloads of a lost site wait for a decision.
+const LOSS_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Sets of rules, each with the prefix of its screenshots.
 const RULES: [(&str, &str); 2] = [
@@ -299,9 +302,13 @@ pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
     ];
     camera.take(&Ui::start(&federation.cli, CUSTOMER).await?, "customer-", &theirs).await?;
     operator.apply(&federation, 0, &[failing()?]).await?;
-    let pages =
-        ["/workloads/elterngeld", "/workloads/elterngeld/output?cluster=s3-1&pod=bescheide-3"];
+    let pages = [
+        "/workloads/elterngeld",
+        "/workloads/elterngeld/pods",
+        "/workloads/elterngeld/output?cluster=s3-1&pod=bescheide-3",
+    ];
     camera.take(&Ui::start(&federation.cli, "s1").await?, "failing-", &pages).await?;
+    lost_site(&mut federation, &operator, &mut camera).await?;
     rules(&federation, &mut camera).await?;
     exclusion(&federation, &mut camera).await?;
 
@@ -349,6 +356,38 @@ fn failing() -> Result<Workload> {
     let amounts = &mut workload.spec.requirements.amounts;
     (amounts.cpu_millis, amounts.memory_bytes, amounts.pods) = (100, 256 << 20, 4);
     Ok(workload)
+}
+
+/// Takes an owner's pages while two workloads wait for a decision about a lost site.
+async fn lost_site(
+    federation: &mut Federation,
+    operator: &Operator,
+    camera: &mut Camera,
+) -> Result<()> {
+    let asks = |name: &str| -> Result<Workload> {
+        let workload = Workload::new(name, Mode::Exclusive { fence: FenceLevel::Guard })?;
+        Ok(workload.moved_by(FailoverAuthority::Ask, 30))
+    };
+    let workloads = [asks("gewerbe")?, asks("standesamt")?];
+    operator.settle_at(federation, 2, &workloads).await?;
+
+    let mut placements = Placements::follow(federation, 0, &operator.author).await?;
+    federation.lose(2)?;
+    let both_wait = |all: &All| {
+        let waiting = all.values().filter(|one| one.waiting == Some(Waiting::Person));
+        ensure!(waiting.count() >= workloads.len(), "{all:?}");
+        Ok(())
+    };
+    placements.until("workloads that wait for a decision", LOSS_TIMEOUT, both_wait).await?;
+
+    let pages = [
+        "/",
+        "/sites/s3/failover",
+        "/workloads/gewerbe/outages",
+        "/workloads/melderegister#outages",
+    ];
+    camera.take(&Ui::start(&federation.cli, "s1").await?, "lost-", &pages).await?;
+    federation.bring_back(2).await
 }
 
 /// Takes a coordinator's pages with the few rules of the demo, and then with the default rules.
@@ -425,7 +464,11 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     federation.cli.run(&[&["--context", "coordinator-1"][..], &task].concat())?;
 
     camera.take(&second, "in-force-", &[&page, "/directives/1", "/tasks/bsi"]).await?;
-    camera.take(&second, "void-", &[&void]).await
+    camera.take(&second, "void-", &[&void]).await?;
+
+    // The excluded site could open the credentials of the customer's order.
+    let customer = Ui::start(&federation.cli, CUSTOMER).await?;
+    camera.take(&customer, "exposed-", &["/", "/orders/melde-db"]).await
 }
 
 /// Creates content for pages that would otherwise be empty.
