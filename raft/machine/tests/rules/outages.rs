@@ -186,6 +186,20 @@ fn agent_that_saw_its_lease_end_corrects_cause_and_beginning() {
 }
 
 #[test]
+fn lease_that_is_replaced_during_a_start_is_no_outage() {
+    let mut scene = guarded();
+    scene.as_owner(apply("new", spec(GUARD, FailoverAuthority::Automatic, None)));
+    let scenario = &mut scene.scenario;
+    let cluster = scenario.active("new")[0].cluster.clone();
+
+    let refusal = Some(scenario.signed(&ended(cluster.as_str(), 1), 1, scenario.membership()));
+    let open = Command::OpenLease { cluster, generation: 2, refusal };
+    scenario.federation.act(&scenario.node(0), open);
+
+    assert_eq!(scenario.federation.state.outages().count(), 0);
+}
+
+#[test]
 fn agent_of_another_cluster_changes_no_outage() {
     let mut scene = guarded();
     let other = *CLUSTERS.iter().find(|one| **one != scene.primary).unwrap();

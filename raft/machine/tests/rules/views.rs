@@ -4,8 +4,8 @@ use serde_json::json;
 use verbund_machine::Among;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Consent, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority,
-    FenceLevel, LicenceVeto, Measurement, Mode, UserRole,
+    Consent, CopyPhase, CopyReport, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject,
+    FailoverAuthority, FenceLevel, LeaseLoss, LicenceVeto, Measurement, Mode, UserRole,
 };
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Command, Outcome};
@@ -106,6 +106,14 @@ fn of_everything() -> Scenario {
         &scenario.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
     );
+
+    let loss = LeaseLoss { since: scenario.federation.clock, is_observed: true };
+    for lease_loss in [None, Some(loss)] {
+        let copy =
+            CopyReport { workload: name("d"), epoch: 1, phase: CopyPhase::Ready, lease_loss };
+        let report = Command::ReportCopies { cluster: name(&primary), copies: vec![copy] };
+        scenario.federation.act(&scenario.agent(&primary), report);
+    }
 
     let claim = crate::stored_data::claim("data", verbund_model::resource::Usage::Copied);
     let stored = crate::stored_data::report(&primary, "d", &[claim]);

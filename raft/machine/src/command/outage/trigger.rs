@@ -29,8 +29,11 @@ impl CommandContext<'_> {
         last: Option<&Outage>,
         is_up: bool,
     ) -> Option<Trigger> {
+        // The entry may have moved a copy to the lease that replaces its own.
+        let serves =
+            |copy: &&PlacedCopy| self.state.serves(same(transition.new, copy).unwrap_or(copy));
         let copies = active(transition.old).filter(|_| !is_up);
-        let (serving, gone): (Vec<_>, Vec<_>) = copies.partition(|copy| self.state.serves(copy));
+        let (serving, gone): (Vec<_>, Vec<_>) = copies.partition(serves);
 
         let lost =
             gone.iter().filter_map(|copy| self.loss_of_copy(copy, self.begin_of_loss(copy)?));
