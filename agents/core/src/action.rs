@@ -44,8 +44,8 @@ pub enum Why {
     HadNoLease,
     /// A StatefulSet waits for pods of a version that was replaced before it became ready.
     Stuck,
-    /// A StatefulSet has no pod. Its controller backs off for up to 16 minutes after a closed
-    /// namespace has rejected its pods, but tries again at once after any change.
+    /// A StatefulSet or Deployment has no pod. Its controller backs off for up to 16 minutes after
+    /// a closed namespace has rejected its pods, but tries again at once after any change.
     NoPods,
     /// The database of a standby cannot follow the primary.
     CannotFollow,

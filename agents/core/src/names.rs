@@ -84,7 +84,7 @@ pub const MANIFEST: &str = "verbund.de/manifest";
 /// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last
 /// activation.
 pub const ACTIVATION: &str = "verbund.de/activation";
-/// Annotation of a database's Service while its role changes, and of a StatefulSet without pods.
+/// Annotation of a database's Service while its role changes, and of a controller without pods.
 /// Each new value makes a controller check its object.
 pub const NUDGE: &str = "verbund.de/nudge";
 /// Label of the objects and pods that copy a volume: their name. An admission policy admits these

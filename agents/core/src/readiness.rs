@@ -86,6 +86,14 @@ fn condition<'a>(live: &'a Value, name: &str) -> Option<&'a Value> {
     live["status"]["conditions"].as_array()?.iter().find(|condition| condition["type"] == name)
 }
 
+/// Returns true if a fence has rejected the pods of a Deployment, and none was created since.
+pub(crate) fn was_fenced(live: &Value) -> bool {
+    let failure = condition(live, "ReplicaFailure").filter(|one| one["status"] == "True");
+    let message = failure.and_then(|one| one["message"].as_str()).unwrap_or_default();
+
+    message.contains("Verbund has fenced") || message.contains("limited: pods=0")
+}
+
 fn told(condition: &Value) -> String {
     let (reason, message) = (condition["reason"].as_str(), condition["message"].as_str());
     match (reason, message.filter(|message| !message.is_empty())) {

@@ -561,12 +561,16 @@ fn lacking(copy: &DesiredCopy, own: &OwnObjects<'_>, progress: &mut Progress) ->
     lacking
 }
 
-/// Returns a StatefulSet with a new annotation, if it is up to date but has no pod ([`Why::NoPods`]).
+/// Returns an object with a new annotation, if it is up to date but lacks pods ([`Why::NoPods`]).
 fn nudged(object: &Object, there: Option<&ObservedObject>) -> Option<Object> {
-    let live = &there.filter(|_| object.key.kind.kind == "StatefulSet")?.live;
-    let is_stalled = live["status"]["replicas"] == 0
-        && live["spec"]["replicas"] != 0
-        && live["metadata"]["deletionTimestamp"].is_null();
+    let live = &there?.live;
+    let lacks_pods = match object.key.kind.kind.as_str() {
+        "StatefulSet" => live["status"]["replicas"] == 0 && live["spec"]["replicas"] != 0,
+        // Its controller copies the annotation to the ReplicaSet.
+        "Deployment" => readiness::was_fenced(live),
+        _ => false,
+    };
+    let is_stalled = lacks_pods && live["metadata"]["deletionTimestamp"].is_null();
 
     (is_stalled && differs(object, there).is_none()).then(|| {
         let mut object = object.clone();

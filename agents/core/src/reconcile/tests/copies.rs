@@ -406,6 +406,25 @@ fn stateful_set_without_pods_is_changed_once_they_may_start() {
 }
 
 #[test]
+fn deployment_is_changed_if_a_fence_has_rejected_its_pods() {
+    let (mut toy, active) =
+        (Toy::default(), copy(EXCLUSIVE, DesiredRole::Active, 1, &[deployment()]));
+    settle(&mut toy, &active, HELD);
+
+    let (fenced, other) = ("denied request: Verbund has fenced this", "violates PodSecurity");
+    for (message, given, is_changed) in
+        [(fenced, HELD, true), (other, HELD, false), (fenced, LOST, false)]
+    {
+        let (_, live) =
+            toy.objects.iter_mut().find(|(key, _)| key.kind.kind == "Deployment").unwrap();
+        live["status"]["conditions"] =
+            json!([{ "type": "ReplicaFailure", "status": "True", "message": message }]);
+        let actions = round(&mut toy, &active, given);
+        assert_eq!(actions.iter().any(|action| action.why == Why::NoPods), is_changed);
+    }
+}
+
+#[test]
 fn application_waits_for_the_secret_of_the_last_source() {
     let mut toy = Toy::default();
     settle(&mut toy, &with_claim(DesiredRole::Standby, 0), LOST);
