@@ -28,6 +28,9 @@ pub fn title(item: &Item, excluded: &Excluded) -> String {
         What::Key { user, key, .. } => {
             t!("checklist-key", user = user.as_str(), key = key.0.short())
         }
+        What::LaterKey { user, key } => {
+            t!("checklist-later-key", user = user.as_str(), key = key.0.short())
+        }
         What::OrderKey => t!("checklist-order-key"),
         What::Secret { secret, .. } => {
             t!("checklist-secret", secret = format!("{}.{}", secret.workload, secret.name))
@@ -76,6 +79,7 @@ pub fn hint(item: &Item, excluded: &Excluded) -> String {
             t!("checklist-key-own", user = user.as_str())
         }
         What::Key { user, .. } => t!("checklist-key-other", user = user.as_str()),
+        What::LaterKey { user, .. } => t!("checklist-later-key-hint", user = user.as_str()),
         What::OrderKey => t!("checklist-order-key-hint"),
         What::Secret { secret, source } => replacement(secret, source),
         What::Access { is_by_hand: true, .. } => t!("checklist-access-by-hand"),

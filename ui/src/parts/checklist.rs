@@ -86,6 +86,6 @@ fn page(what: &What) -> Option<String> {
         What::Finding(name) => path("/resources/findings", name.as_str()),
         What::Change { .. } => "/todo#reviews".to_owned(),
         What::Task { name, .. } => path("/tasks", name.as_str()),
-        What::Key { .. } | What::Duty { .. } => return None,
+        What::Key { .. } | What::LaterKey { .. } | What::Duty { .. } => return None,
     })
 }

@@ -7,6 +7,7 @@
 pub mod access;
 mod facts;
 mod item;
+mod keys;
 mod open;
 
 use std::collections::BTreeSet;

@@ -178,6 +178,19 @@ fn readmit(scene: &Scene, site: &Site) -> (Process, RunningAgent) {
     (daemon, scene.agent("sued2-1", &TestCluster::new("192.0.2.3", false)))
 }
 
+fn thief_adds_an_administrator(scene: &Scene) {
+    for command in [
+        "keys new --out backup",
+        "create key backup --org akdb --key backup.pub",
+        "create role backup administrator --org akdb",
+    ] {
+        scene.run("thief", command).expect(0);
+    }
+
+    scene.sites[0].add_context(&scene.cli, "backup", "backup").unwrap();
+    scene.run("backup", "update org akdb --display-name Mine").expect(0);
+}
+
 fn customer_gets_a_new_password(scene: &Scene, nord: &Arc<TestCluster>, page: &Page) {
     let (old, renew) =
         (password(scene), "verbund order fulfil melde-db -f delivery.yaml --new-secrets");
@@ -273,8 +286,11 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
 
     let sued2 = return_too_early(&scene, &page);
     scene.run("thief", "update org akdb --display-name Before").expect(0);
+    thief_adds_an_administrator(&scene);
     customer_gets_a_new_password(&scene, &nord, &page);
-    assert_ne!(scene.run("thief", "update org akdb --display-name After").code, 0);
+    for context in ["thief", "backup"] {
+        assert_ne!(scene.run(context, "update org akdb --display-name After").code, 0);
+    }
 
     let _sued2 = readmit(&scene, &sued2);
     work_on(&scene, 1, &open(&scene, 1)[0]);

@@ -56,7 +56,8 @@ pub(super) struct Resources {
     /// Each with the time of its admission.
     pub sites: Vec<(Millis, Site)>,
     pub clusters: BTreeMap<ClusterName, SiteName>,
-    pub keys: Vec<(u64, RegisteredKey)>,
+    /// Each with the time of its registration.
+    pub keys: Vec<(Millis, u64, RegisteredKey)>,
     pub bindings: Vec<Arc<RoleBinding>>,
     pub order_keys: Vec<Arc<OrganisationKey>>,
     /// Without those that are being deleted.
@@ -90,7 +91,7 @@ impl Facts {
             organisations: shared(state.organisations()),
             sites: state.sites().map(|one| (one.created, one.value.clone())).collect(),
             clusters: clusters.collect(),
-            keys: versioned(state.keys()),
+            keys: state.keys().map(|one| (one.created, one.version, one.value.clone())).collect(),
             bindings: shared(state.role_bindings()),
             order_keys: shared(state.organisation_keys()),
             workloads: living.map(|one| (one.name.clone(), Needs::of(one))).collect(),
@@ -143,6 +144,12 @@ impl Resources {
             sites.push((created, from_resource(&one)?));
         }
 
+        let mut keys = Vec::new();
+        for one in lists.all(Kind::Key).await? {
+            let created = millis_of(&one.metadata.created).unwrap_or_default();
+            keys.push((created, one.metadata.resource_version, from_resource(&one)?));
+        }
+
         let mut workloads = BTreeMap::new();
         for one in lists.parts(Kind::Workload, &Needs::FIELDS).await? {
             if one.status["deleting"] != true {
@@ -161,7 +168,7 @@ impl Resources {
             organisations: lists.all_typed(Kind::Organisation).await?,
             sites,
             clusters: clusters.iter().map(|one| (one.name.clone(), one.site.clone())).collect(),
-            keys: matching(lists, Kind::Key, "").await?,
+            keys,
             bindings: lists.all_typed(Kind::RoleBinding).await?,
             order_keys: lists.all_typed(Kind::OrganisationKey).await?,
             workloads,

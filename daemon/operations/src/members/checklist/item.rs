@@ -48,6 +48,11 @@ pub enum What {
         is_administrator: bool,
         successor: Option<KeyId>,
     },
+    /// A key that was registered while a copied key could still do that.
+    LaterKey {
+        user: UserId,
+        key: KeyId,
+    },
     /// A revoked key can still open the organisation's orders.
     OrderKey,
     /// The excluded members know the values.
@@ -130,7 +135,7 @@ impl Item {
             What::Copy { workload, cluster, .. } => format!("copy/{workload}.{cluster}"),
             What::Place { workload, .. } => format!("place/{workload}"),
             What::Orphan { workload, .. } => format!("orphan/{workload}"),
-            What::Key { key, .. } => format!("key/{key}"),
+            What::Key { key, .. } | What::LaterKey { key, .. } => format!("key/{key}"),
             What::OrderKey => format!("order-key/{}", self.organisation()),
             What::Secret { secret, .. } => format!("secret/{}.{}", secret.workload, secret.name),
             What::Access { order, .. } => format!("access/{order}"),
@@ -146,6 +151,10 @@ impl Item {
 
     fn organisation(&self) -> &str {
         self.owner.as_ref().map_or("", OrgName::as_str)
+    }
+
+    fn revocation(&self, key: &KeyId) -> String {
+        format!("verbund delete key {} --org {}", key.0.short(), self.organisation())
     }
 
     /// Returns the next commands of its owner. The user fills in words in capitals. None of them
@@ -173,13 +182,14 @@ impl Item {
                 let new = format!("verbund keys new --out {file}");
                 let add =
                     format!("verbund create key {user} --org {organisation} --key {file}.pub");
-                let revoke = format!("verbund delete key {} --org {organisation}", key.0.short());
+                let revoke = self.revocation(key);
                 return match (successor, is_administrator) {
                     (Some(_), _) => vec![revoke],
                     (None, true) => vec![new, format!("verbund keys replace --key {file}")],
                     (None, false) => vec![new, add, revoke],
                 };
             }
+            What::LaterKey { key, .. } => self.revocation(key),
             What::OrderKey => "verbund create order-key".to_owned(),
             What::Secret { secret, source } => secret.replacement(source),
             What::Access { order, is_by_hand, .. } => renewal(order, *is_by_hand),

@@ -4,13 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_machine::planner::Protection;
 use verbund_model::catalogue::Order;
-use verbund_model::resource::{
-    Cause, CopyRole, KeyOwner, Placement, RoleBinding, Site, UserRole, Waiting,
-};
-use verbund_model::{ClusterName, KeyId, OrgName, SiteName, UserId, WorkloadName};
+use verbund_model::resource::{Cause, CopyRole, Placement, Site, Waiting};
+use verbund_model::{ClusterName, OrgName, SiteName, WorkloadName};
 
 use super::access::Access;
 use super::facts::{Facts, Resources};
+use super::keys::Keys;
 use super::{Duty, Excluded, Item, What};
 use crate::workloads::secret::outline::{Needs, SecretOutline, Source};
 
@@ -185,50 +184,19 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// The state does not show where a key file was. `found` and `join` create the administrator's
-    /// on the site's machine, and its Plattformbetreiber work there.
     fn keys(&self) -> Vec<Item> {
         let Some(operator) = self.operator() else { return Vec::new() };
-        let valid = self.all.keys.iter().filter(|(_, key)| !key.revoked);
-        let keys: Vec<(bool, KeyId, &UserId)> = valid
-            .filter_map(|(version, key)| match &key.owner {
-                KeyOwner::User { organisation, user } if organisation == operator => {
-                    Some((*version < self.excluded.index, key.id, user))
-                }
-                _ => None,
-            })
-            .collect();
+        let keys = Keys::of(operator, self.all, self.excluded);
 
-        let has_role = |user: &UserId, role: UserRole| {
-            let covers = |one: &RoleBinding| {
-                one.sites.is_empty() || !one.sites.is_disjoint(&self.excluded.sites)
-            };
-            let mut bindings = self.all.bindings.iter().filter(|one| one.organisation == *operator);
-            bindings.any(|one| one.user == *user && one.role == role && covers(one))
-        };
-        let holds =
-            |key: &KeyId| self.all.order_keys.iter().any(|one| one.holders.contains_key(key));
-
-        let item = |(_, key, user): &(bool, KeyId, &UserId)| {
-            let is_administrator = has_role(user, UserRole::Administrator);
-            // Revoking the last holder of the order key would make the orders unreadable.
-            let takes_over = |new: &KeyId| !is_administrator || !holds(key) || holds(new);
-            let mut newer = keys.iter().filter(|(is_old, _, of)| !is_old && of == user);
-            let successor = newer.find(|(_, new, _)| takes_over(new)).map(|(_, new, _)| *new);
-
-            let what = What::Key { user: (*user).clone(), key: *key, is_administrator, successor };
-            (is_administrator || has_role(user, UserRole::Plattformbetreiber))
-                .then(|| of(operator, what))
-        };
-        keys.iter().filter(|(is_old, ..)| *is_old).filter_map(item).collect()
+        keys.later().chain(keys.old()).map(|what| of(operator, what)).collect()
     }
 
     fn order_keys(&self) -> Option<Item> {
         let operator = self.operator()?;
         let stored = self.all.order_keys.iter().find(|one| one.organisation == *operator)?;
-        let mut revoked = self.all.keys.iter().filter(|(_, key)| key.revoked);
+        let mut revoked = self.all.keys.iter().filter(|(.., key)| key.revoked);
         revoked
-            .any(|(_, key)| stored.holders.contains_key(&key.id))
+            .any(|(.., key)| stored.holders.contains_key(&key.id))
             .then(|| of(operator, What::OrderKey))
     }
 
