@@ -397,10 +397,10 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
 async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     two.go("/exclusion").await?;
     two.click("#past a").await?;
-    two.until("#to-do", "There are no tasks").await?;
-    two.fill("#to-do [name=summary]", "Replace the shared printer").await?;
-    two.run("document.querySelector('#to-do [name=organisation]').value = 'o1'").await?;
-    two.click("#to-do form[action='/tasks'] button").await?;
+    two.until("#tasks", "There are no tasks").await?;
+    two.fill("#tasks [name=summary]", "Replace the shared printer").await?;
+    two.run("document.querySelector('#tasks [name=organisation]').value = 'o1'").await?;
+    two.click("#tasks form[action='/tasks'] button").await?;
     two.until("h1", "Replace the shared printer").await?;
 
     one.go("/").await?;

@@ -78,6 +78,7 @@ async fn one_decision_moves_the_waiting_workloads_of_a_lost_site() -> Result<()>
     let (mut visitor, path) = (Visitor::of(&ui)?, format!("/sites/{name}/failover"));
     assert!(visitor.until("/", &[&command])?.links().any(|link| link == path));
     let preview = visitor.until(&path, &["Up to 45 s", "Stays down", "Fail over 4 workloads"])?;
+    assert!(!preview.text().contains(": -"), "a box names no workload: {}", preview.text());
 
     // A form starts only the failovers that it names.
     let first = format!(
@@ -93,7 +94,7 @@ async fn one_decision_moves_the_waiting_workloads_of_a_lost_site() -> Result<()>
 
     // The preview is outdated now, and its box for empty volumes is not ticked.
     let answer = visitor.submit(&preview, "/failover", &[])?;
-    answer.says(&["have not started", "bau: ", "files: "])?;
+    answer.says(&["have not started, or got no answer", "bau: ", "files: "])?;
     assert!(!answer.text().contains("Started"), "{}", answer.text());
 
     let said = decide("--yes --accept empty-volumes -o json");

@@ -34,5 +34,5 @@ deciding-button = { $count ->
     [one] Failover für ein Fachverfahren starten
    *[other] Failover für { $count } Fachverfahren starten
     }
-deciding-left = Diese Failover wurden nicht gestartet
+deciding-left = Diese Failover wurden nicht gestartet oder blieben ohne Antwort
 deciding-again = Neue Vorschau anzeigen

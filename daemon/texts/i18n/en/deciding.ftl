@@ -34,5 +34,5 @@ deciding-button = { $count ->
     [one] Fail over one workload
    *[other] Fail over { $count } workloads
     }
-deciding-left = These failovers have not started
+deciding-left = These failovers have not started, or got no answer
 deciding-again = Show a new preview

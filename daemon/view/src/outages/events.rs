@@ -20,7 +20,11 @@ pub struct Step {
 /// Returns the beginning of an outage, and its steps.
 pub fn steps(Report { outage, .. }: &Report) -> Vec<Step> {
     let mut all: Vec<Step> = beginning(outage).into_iter().collect();
-    all.extend(outage.steps.iter().map(step));
+
+    // One entry can stop the old copy and start the new one. Readers expect them in that order.
+    let mut recorded = Vec::from_iter(&outage.steps);
+    recorded.sort_by_key(|one| (one.index, matches!(one.event, OutageEvent::Started(_))));
+    all.extend(recorded.into_iter().map(step));
 
     if outage.omitted > 0 {
         let middle = all.len() / 2;

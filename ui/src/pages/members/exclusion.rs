@@ -438,7 +438,6 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         to_do
             .insert(0, Block::Alert { tone: Tone::Bad, title: t!("page-still-down"), lines: down });
     }
-    to_do.extend(tasks::of_directive(ui, directive.number));
     if view.recorded && view.order.is_exclusion() {
         let fields = vec![Field::Hidden("hash", view.hash.to_string())];
         let (action, button) = ("/exclusion/report".to_owned(), t!("page-report"));
@@ -448,6 +447,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
 
     let mut sections = vec![
         section("to-do", t!("page-to-do"), to_do),
+        section("tasks", t!("kind-tasks"), tasks::of_directive(ui, directive.number)),
         section("receipts", t!("page-receipts"), vec![Block::Table(receipts)]),
         section(
             "what",
@@ -456,6 +456,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         ),
     ];
     sections.splice(1..1, hand_over::orphans(ui));
+    sections.retain(|section| !section.blocks.is_empty());
     let title = match &directive.order {
         DirectiveAction::Recover(_) | DirectiveAction::Repair { .. } => {
             heading(&directive::act(&directive.order))

@@ -9,7 +9,7 @@ use crate::WebUi;
 use crate::html::{Block, Cell, Form, Head, Page, Tone};
 use crate::pages::{Done, gone};
 use crate::parts::shop::Shop;
-use crate::parts::{facts, heading, section, timeline};
+use crate::parts::{facts, section, timeline};
 
 /// Shows the outage with this number, or else the newest.
 pub async fn page(ui: &WebUi, name: &str, number: Option<&str>) -> Result<Option<Page>, Failure> {
@@ -39,8 +39,7 @@ pub async fn page(ui: &WebUi, name: &str, number: Option<&str>) -> Result<Option
         Some(_) => Cell::marked(Tone::Good, t!("outage-is-over")),
         None => Cell::marked(Tone::Bad, t!("outage-is-not-over")),
     };
-    let text = heading(&outages::cause(&report.outage));
-    let head = Head { state: Some(state), text, ..Head::default() };
+    let head = Head { state: Some(state), ..Head::default() };
 
     // The duration grows without any change of the state.
     let polls = report.outage.ended.is_none();

@@ -71,11 +71,11 @@ fn form(site: &str, all: &[Planned]) -> Option<Block> {
     let mut kind = FormKind::Change;
     for (loss, name) in BOXES {
         let risks = |preview: &Preview| preview.risks.iter().any(|risk| risk.loss() == Some(loss));
-        let workloads = listed(possible.iter().filter(|one| risks(one.1)).map(|one| one.0));
-        if workloads.is_empty() {
+        if !possible.iter().any(|one| risks(one.1)) {
             continue;
         }
 
+        let workloads = listed(possible.iter().filter(|one| risks(one.1)).map(|one| one.0));
         let label = match loss {
             Loss::NoStandby => t!("deciding-accept-no-standby", workloads = workloads),
             Loss::EmptyVolumes => t!("deciding-accept-empty", workloads = workloads),

@@ -98,7 +98,9 @@ impl<'a> Scope<'a> {
         let is_free =
             |name: &String| self.all.sites.iter().all(|(_, one)| one.name.as_str() != name);
         let invite = |site: &Site| {
-            let name = (2_u32..).map(|number| format!("{}{number}", site.name)).find(is_free)?;
+            let dash = if site.name.as_str().ends_with(char::is_numeric) { "-" } else { "" };
+            let name =
+                (2_u32..).map(|number| format!("{}{dash}{number}", site.name)).find(is_free)?;
             Some(format!("verbund invite {name} --org {operator} --out {name}.invitation"))
         };
         self.sites().filter_map(invite).collect()
