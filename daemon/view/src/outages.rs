@@ -155,6 +155,7 @@ pub fn cause(outage: &Outage) -> String {
         OutageCause::LeaseEnded => t!("outage-cause-lease-ended", cluster = cluster),
         OutageCause::NoLease => t!("outage-cause-no-lease", cluster = cluster),
         OutageCause::NotReady => t!("outage-cause-not-ready", cluster = cluster),
+        OutageCause::Rollout => t!("outage-cause-rollout", cluster = cluster),
         OutageCause::Drill => t!("outage-cause-drill"),
         OutageCause::Move => t!("outage-cause-move"),
         OutageCause::Rules => t!("outage-cause-rules", cluster = cluster),

@@ -84,6 +84,7 @@ impl Report {
         let duration = outage.ended.unwrap_or(now).saturating_sub(outage.began);
         let rto_result = match Millis::from(outage.rto) * 1_000 {
             0 => GoalResult::NoGoal,
+            rto if duration > rto && outage.cause == OutageCause::Rollout => GoalResult::Unknown,
             rto if duration > rto => GoalResult::Missed,
             _ if outage.ended.is_some() && outage.is_begin_known => GoalResult::Met,
             _ => GoalResult::Unknown,
@@ -167,7 +168,7 @@ fn doubts(outage: &Outage) -> Vec<Doubt> {
         }
         OutageCause::NoLease if events.any(|one| matches!(one, OutageEvent::LeaseEnded(_))) => None,
         OutageCause::NoLease => Some(Doubt::NoVerdict),
-        OutageCause::NotReady => Some(Doubt::SomePods),
+        OutageCause::NotReady | OutageCause::Rollout => Some(Doubt::SomePods),
         OutageCause::Drill | OutageCause::Move | OutageCause::Rules => Some(Doubt::SlowStop),
     };
     let of_end = match last {
@@ -185,7 +186,8 @@ pub async fn of_workload(lists: &impl Lists, name: &WorkloadName) -> Result<Vec<
     let selector = format!("spec.workload={name}");
     let all = lists.selected(Kind::Outage, &selector, |one: &Outage| one.workload == *name).await?;
 
-    let mut all: Vec<_> = all.iter().map(|one| Report::new(Outage::clone(one), now())).collect();
+    let all = all.iter().filter(|one| !one.is_brief_rollout(now()));
+    let mut all: Vec<_> = all.map(|one| Report::new(Outage::clone(one), now())).collect();
     all.sort_by_key(|report| std::cmp::Reverse(report.outage.number));
     Ok(all)
 }
@@ -264,18 +266,20 @@ impl Seen {
     fn note<'a>(&mut self, present: impl DoubleEndedIterator<Item = &'a Outage>, now: Millis) {
         // An entry changes only the newest outage, but an export may begin with several.
         let count = if self.outages.is_empty() { usize::MAX } else { 1 };
-        let mut is_deleted = true;
+        let mut present = present.rev().take(count).peekable();
+        let newest = present.peek().map(|outage| outage.number);
 
-        for outage in present.rev().take(count) {
-            is_deleted = false;
+        for outage in present {
             if self.outages.get(&outage.number) != Some(outage) {
                 self.outages.insert(outage.number, outage.clone());
             }
         }
 
         let lasting = self.outages.values().next_back().filter(|last| last.ended.is_none());
-        if let Some(last) = lasting.filter(|_| is_deleted) {
-            self.deletions.entry(last.number).or_insert(now);
+        match lasting.filter(|last| Some(last.number) != newest) {
+            Some(last) if last.is_brief_rollout(now) => drop(self.outages.pop_last()),
+            Some(last) => _ = self.deletions.entry(last.number).or_insert(now),
+            None => {}
         }
     }
 
@@ -286,7 +290,7 @@ impl Seen {
             Some(deleted) => Report::until_deletion(outage, *deleted),
             None => Report::new(outage, now),
         };
-        outages.into_values().rev().map(report).collect()
+        outages.into_values().rev().filter(|one| !one.is_brief_rollout(now)).map(report).collect()
     }
 }
 

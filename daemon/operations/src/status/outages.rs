@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use verbund_model::resource::{Millis, Outage, OutageCause};
+use verbund_model::resource::{Millis, Outage};
 use verbund_model::view::Kind;
 use verbund_texts::{duration, local, t};
 
@@ -16,7 +16,7 @@ use crate::members::former::Former;
 pub(super) async fn issues(lists: &impl Lists, former: &Former, now: Millis) -> Vec<StatusIssue> {
     let lasts = |outage: &Outage| {
         outage.ended.is_none()
-            && outage.cause != OutageCause::NotReady
+            && !outage.cause.is_about_pods()
             && !former.organisations.contains(&outage.organisation)
     };
     // An older daemon does not know this kind.

@@ -63,6 +63,7 @@ outage-cause-site = der Standort { $site } ist ausgefallen
 outage-cause-excluded = der Standort { $site } wurde ausgeschlossen
 outage-cause-lease-ended = die stimmberechtigten Knoten erhielten keine Verlängerung der Lease von { $cluster }
 outage-cause-no-lease = { $cluster } erreichte keine Mehrheit der stimmberechtigten Knoten und stoppte die Kopie
+outage-cause-rollout = die Kopie auf { $cluster } wurde nach einer neuen Version oder einem neuen Geheimnis nicht bereit
 outage-cause-not-ready = die Kopie auf { $cluster } war nicht mehr bereit
 outage-cause-drill = eine Übung
 outage-cause-move = ein Umzug, den der Softwarebetreiber angeordnet hat

@@ -63,6 +63,7 @@ outage-cause-site = the site { $site } was lost
 outage-cause-excluded = the site { $site } was excluded
 outage-cause-lease-ended = the voters received no renewals of the lease of { $cluster }
 outage-cause-no-lease = { $cluster } did not reach a majority of the voters, and stopped the copy
+outage-cause-rollout = the copy on { $cluster } did not become ready after a new version or secret
 outage-cause-not-ready = the copy on { $cluster } was no longer ready
 outage-cause-drill = a drill
 outage-cause-move = a move that the owner ordered

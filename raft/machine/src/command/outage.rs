@@ -8,8 +8,8 @@ mod trigger;
 use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_model::resource::{
-    CopyPhase, CopyRole, DatabaseCheck, LeaseLoss, Millis, Missing, Outage, OutageCause,
-    PlacedCopy, Placement, Replication, Workload,
+    CopyPhase, CopyRole, DatabaseCheck, LeaseLoss, Millis, Missing, Outage, PlacedCopy, Placement,
+    Replication, Workload,
 };
 use verbund_model::{ClusterName, Command, WorkloadName};
 
@@ -70,9 +70,21 @@ impl CommandContext<'_> {
                     self.state.outages_of(&name).map(|one| one.number).collect();
                 numbers.into_iter().for_each(|one| self.delete::<Outage>(&(name.clone(), one)));
             } else if let Some(outage) = self.changed_outage(&name, &before) {
-                self.put(outage);
-                self.forget_outages(&name);
+                self.store_outage(outage);
             }
+        }
+    }
+
+    fn store_outage(&mut self, outage: Outage) {
+        let (name, has_ended) = (outage.workload.clone(), outage.ended.is_some());
+
+        if has_ended && outage.is_brief_rollout(self.now) {
+            return self.delete::<Outage>(&(name, outage.number));
+        }
+        self.put(outage);
+        // A rollout that may still be deleted pushes no older outage out.
+        if has_ended {
+            self.forget_outages(&name);
         }
     }
 
@@ -186,7 +198,7 @@ impl CommandContext<'_> {
     fn forget_outages(&mut self, name: &WorkloadName) {
         let mut counts = BTreeMap::<_, usize>::new();
         let is_surplus = |outage: &&Outage| {
-            let group = (outage.cause.is_planned(), outage.cause == OutageCause::NotReady);
+            let group = (outage.cause.is_planned(), outage.cause.is_about_pods());
             let count = counts.entry(group).or_default();
             *count += 1;
             *count > KEPT_OUTAGES

@@ -233,19 +233,47 @@ fn workload_with_another_ready_copy_has_no_outage() {
     assert!(scene.outages().is_empty());
 }
 
-#[test]
-fn copy_that_rolls_out_has_no_outage() {
+/// Returns a scene in which a new version of `w` is not ready.
+fn rolling_out() -> Scene {
     let mut scene = guarded();
     let mut next = scene.scenario.federation.state.workload(&name("w")).unwrap().value.spec.clone();
     next.priority += 1;
 
     scene.as_owner(apply("w", next));
     scene.tell(crashes(), None);
+    scene
+}
+
+#[test]
+fn brief_rollout_leaves_no_outage() {
+    let mut scene = ready_for_long(rolling_out());
     assert!(scene.outages().is_empty());
 
-    scene = ready_for_long(scene);
     scene.tell(crashes(), None);
     assert_eq!(scene.outage().cause, OutageCause::NotReady);
+}
+
+#[test]
+fn stuck_rollout_is_an_outage() {
+    let mut scene = rolling_out();
+    let began = scene.now();
+
+    scene.pass(300_000);
+    scene.tell(CopyPhase::Ready, None);
+
+    let outage = scene.outage();
+    assert_eq!((outage.cause, outage.began), (OutageCause::Rollout, began));
+    assert_eq!(outage.ended, Some(scene.now()));
+}
+
+#[test]
+fn loss_of_a_site_does_not_count_from_a_stuck_rollout() {
+    let mut scene = rolling_out();
+    scene.pass(300_000);
+
+    let last_contact = scene.find_after_silence(&unreachable(site_of(&scene.primary), 0));
+
+    assert_eq!(scene.outage().began, last_contact);
 }
 
 #[test]

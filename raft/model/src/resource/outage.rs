@@ -67,6 +67,8 @@ pub enum OutageCause {
     NoLease,
     /// The agent reported that the copy was no longer ready.
     NotReady,
+    /// The copy was not ready after a new version or secret. Its old pods may have answered.
+    Rollout,
     /// The owner started a drill.
     Drill,
     /// The owner moved the workload.
@@ -75,7 +77,25 @@ pub enum OutageCause {
     Rules,
 }
 
+impl Outage {
+    /// How long a rollout may take, and how long after a change it may begin.
+    pub const ROLLOUT: Millis = 60_000;
+
+    /// Returns true if this is only the usual pause of a rollout. It is deleted when it ends.
+    #[must_use]
+    pub fn is_brief_rollout(&self, now: Millis) -> bool {
+        self.cause == OutageCause::Rollout
+            && self.ended.unwrap_or(now) < self.began.saturating_add(Self::ROLLOUT)
+    }
+}
+
 impl OutageCause {
+    /// Returns true if only the readiness of pods shows the outage, so that some may have answered.
+    #[must_use]
+    pub const fn is_about_pods(&self) -> bool {
+        matches!(self, Self::NotReady | Self::Rollout)
+    }
+
     /// Returns true if the workload stopped only in order to move.
     #[must_use]
     pub const fn is_planned(&self) -> bool {

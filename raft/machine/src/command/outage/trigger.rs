@@ -9,10 +9,6 @@ use super::{Transition, active, same};
 use crate::command_context::CommandContext;
 use crate::object::Object;
 
-/// How long after a new version a copy that is not ready counts as rolling out. Old pods may still
-/// answer then, and the agent's report does not show whether they do.
-const ROLLOUT: Millis = 60_000;
-
 /// A reason for an outage that an entry shows.
 pub(super) struct Trigger {
     pub(super) cause: OutageCause,
@@ -92,7 +88,7 @@ impl CommandContext<'_> {
     fn interruption(&self, transition: &Transition<'_>, copy: &PlacedCopy) -> Option<Trigger> {
         let cause = match (same(transition.new, copy), &transition.new.cause) {
             _ if copy.phase != CopyPhase::Ready => return None,
-            (Some(_), _) if self.rolls_out(&transition.workload.name) => return None,
+            (Some(_), _) if self.rolls_out(&transition.workload.name) => OutageCause::Rollout,
             (Some(_), _) => OutageCause::NotReady,
             (None, Cause::Drill) => OutageCause::Drill,
             (None, Cause::Relocate | Cause::Failback | Cause::Failover | Cause::Applied) => {
@@ -115,7 +111,7 @@ impl CommandContext<'_> {
         let document = self.state.workload(name).map(|held| held.changed);
 
         let mut changes = secrets.map(|held| held.changed).chain(document);
-        changes.any(|changed| self.now < changed.saturating_add(ROLLOUT))
+        changes.any(|changed| self.now < changed.saturating_add(Outage::ROLLOUT))
     }
 
     /// Returns the trigger for an exclusive copy that its agent has stopped.
@@ -160,7 +156,8 @@ pub(super) fn escalate(outage: &mut Outage, trigger: Trigger) {
         }
         let verdict = outage.steps.first().map_or(trigger.began, |step| step.at);
         (outage.began, outage.is_begin_known) = (trigger.began.min(verdict), true);
-    } else if trigger.began < outage.began {
+    } else if trigger.began < outage.began || outage.cause == OutageCause::Rollout {
+        // The old pods of a stuck rollout may have answered for days.
         (outage.began, outage.is_begin_known) = (trigger.began, trigger.is_begin_known);
     }
 
@@ -170,7 +167,11 @@ pub(super) fn escalate(outage: &mut Outage, trigger: Trigger) {
 /// Orders causes by how well they explain an outage.
 const fn rank(cause: &OutageCause) -> u8 {
     match cause {
-        OutageCause::NotReady | OutageCause::Drill | OutageCause::Move | OutageCause::Rules => 0,
+        OutageCause::NotReady
+        | OutageCause::Rollout
+        | OutageCause::Drill
+        | OutageCause::Move
+        | OutageCause::Rules => 0,
         OutageCause::LeaseEnded => 1,
         OutageCause::NoLease => 2,
         OutageCause::SiteLost { .. } | OutageCause::Excluded { .. } => 3,
