@@ -191,7 +191,11 @@ impl Conditions {
 
         let moves_by_itself =
             !matches!(workload.spec.failover, FailoverAuthority::Ask | FailoverAuthority::Manual);
-        let failover = moves_by_itself.then(|| self.failover(placement, now)).flatten();
+        // An exclusion moves a workload without asking.
+        let is_excluded = |site: &SiteName| self.excluded_sites.contains_key(site);
+        let failover = self
+            .failover(placement, now)
+            .filter(|alert| moves_by_itself || alert.site.as_ref().is_some_and(is_excluded));
         [self.outage(placement), exposed, failover, self.drain(placement)]
             .into_iter()
             .flatten()

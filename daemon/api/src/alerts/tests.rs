@@ -133,6 +133,7 @@ fn replacement_of_an_excluded_copy_is_a_failover() {
     conditions.excluded_sites.insert(name("nord"), NOW);
     let placement = Placement { home: None, ..moved(NOW, "excluded") };
     assert_eq!(told(&conditions, &placement), ["failed-over nord"]);
+    assert_eq!(told_with(&conditions, &placement, "ask"), ["failed-over nord"]);
 }
 
 #[test]
