@@ -167,9 +167,9 @@ groups:
     for: 1m
     labels: {severity: page}
     annotations:
-      summary: "Der Standort {{ $labels.site }} ist ausgefallen. Seine Fachverfahren starten anderswo."
+      summary: "Der Standort {{ $labels.site }} ist ausgefallen."
       action: "Seinen Daemon starten, oder Strom und Netz wiederherstellen. verbund status zeigt, was nicht umziehen konnte."
-      summary_en: "The site {{ $labels.site }} is lost. Its workloads start elsewhere."
+      summary_en: "The site {{ $labels.site }} is lost."
       action_en: "Start its daemon, or restore its power and network. verbund status shows what could not move."
   - alert: VerbundDiskFills
     expr: verbund_disk_free_bytes < 2 * verbund_disk_low_water_bytes or predict_linear(verbund_disk_free_bytes[6h], 172800) < verbund_disk_low_water_bytes

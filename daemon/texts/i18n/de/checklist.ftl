@@ -15,7 +15,7 @@ checklist-headline = Ausschluss von { $who }: { $count ->
 checklist-waits = nach dem Ausschluss von { $who } { $count ->
     [one] ist ein Punkt
    *[other] sind { $count } Punkte
-} offen, { $own } für Sie
+} offen; für Sie: { $own }
 checklist-next = Noch zu tun: Die Checkliste nennt zu jedem Punkt Zuständige und Befehl: { $command }
 checklist-unread = Noch zu tun: alte Kopien bei den Ausgeschlossenen stoppen und die Schlüssel und Geheimnisse ersetzen, die sie kennen. Die Checkliste nennt zu jedem Punkt Zuständige und Befehl: { $command }
 checklist-status = Nach einem Ausschluss:
@@ -65,7 +65,7 @@ checklist-provider-hint = Ihr Anbieter ist ausgeschlossen, und niemand kann den 
 checklist-finding = Den Befund { $finding } beheben
 checklist-finding-hint = Die Ausgeschlossenen kennen seine Einzelheiten. Löschen Sie ihn, sobald er behoben ist.
 checklist-standby = { $workload } wieder einen Standby geben
-checklist-standby-hint = Es bekommt einen, sobald ein Cluster passt; der Befehl zeigt, was jedem fehlt. Soll kein Standort folgen, entfernen Sie „standby“ aus seinem Dokument, und wenden Sie es an.
+checklist-standby-hint = Es bekommt einen, sobald ein Cluster passt; der Befehl zeigt, was jedem fehlt. Soll kein Standort folgen, entfernen Sie „standby“ und, falls vorhanden, „data“ aus seinem Dokument, und wenden Sie es an. Seine Daten haben dann keine Kopie.
 checklist-standby-closed = Ein neuer Standort kann seine Geheimnisse nicht öffnen. Versiegeln Sie sie erneut: mit den jetzigen Werten in den genannten Dateien oder, mit --data-dir, an einem Standort, der sie öffnen kann. Sollen sie nicht dorthin, zeigt „verbund why“ die anderen Cluster.
 checklist-files = Die letzten Dateien von { $workload } auf { $cluster } aufgeben
 checklist-files-hint = Sie haben den Standby nicht erreicht, und Verbund kann sie nicht holen. Brauchen Sie sie, fragen Sie vorher den Betreiber des Standorts. Der Befehl gelingt erst, wenn die alte Kopie als gestoppt bestätigt ist.
