@@ -181,7 +181,7 @@ fn readmit(scene: &Scene, site: &Site) -> (Process, RunningAgent) {
 fn thief_adds_an_administrator(scene: &Scene) {
     for command in [
         "keys new --out backup",
-        "create key backup --org akdb --key backup.pub",
+        "create user backup --org akdb --key backup.pub",
         "create role backup administrator --org akdb",
     ] {
         scene.run("thief", command).expect(0);
