@@ -48,16 +48,23 @@ impl fmt::Display for Outcome {
 
 /// The outcomes of all runs, in their order.
 #[derive(Debug, Default)]
-pub struct Report(Vec<(String, Vec<Outcome>)>);
+pub struct Report(Vec<Row>);
+
+#[derive(Debug)]
+struct Row {
+    application: Application,
+    name: String,
+    runs: Vec<Outcome>,
+}
 
 impl Report {
     /// Prints an outcome, and adds it to the row `what` of an application.
     pub(super) fn add(&mut self, application: Application, what: &str, outcome: Outcome) {
         let name = format!("{application}, {what}");
         println!("{name}: {outcome}");
-        match self.0.iter_mut().find(|(row, _)| *row == name) {
-            Some((_, outcomes)) => outcomes.push(outcome),
-            None => self.0.push((name, vec![outcome])),
+        match self.0.iter_mut().find(|row| row.name == name) {
+            Some(row) => row.runs.push(outcome),
+            None => self.0.push(Row { application, name, runs: vec![outcome] }),
         }
     }
 
@@ -79,15 +86,11 @@ impl Report {
             "not back",
             "kept files",
         ];
-        render(
-            &title,
-            &head,
-            &self.0.iter().map(|(name, runs)| row(name, runs)).collect::<Vec<_>>(),
-        )
+        render(&title, &head, &self.0.iter().map(cells).collect::<Vec<_>>())
     }
 }
 
-fn row(name: &str, runs: &[Outcome]) -> Vec<String> {
+fn cells(Row { application, name, runs }: &Row) -> Vec<String> {
     let seconds = |time: fn(&Outcome) -> Option<Duration>| -> Vec<f64> {
         runs.iter().filter_map(time).map(|time| time.as_secs_f64()).collect()
     };
@@ -97,14 +100,15 @@ fn row(name: &str, runs: &[Outcome]) -> Vec<String> {
     let loss = seconds(|run| run.loss).into_iter().reduce(f64::max);
 
     // The goals are those of files that are copied all the time.
-    let verdict = |value: Option<f64>, goal| match window.and(value).filter(|_| loss.is_none()) {
+    let has_goals = window.is_some() && !application.needs_storage();
+    let verdict = |value: Option<f64>, goal| match value.filter(|_| has_goals) {
         Some(value) if value <= goal => "met".to_owned(),
         Some(_) => "MISSED".to_owned(),
         None => String::new(),
     };
     let back = runs.last().and_then(|run| run.back);
     vec![
-        name.to_owned(),
+        name.clone(),
         runs.len().to_string(),
         number(middle),
         number(longest),

@@ -357,6 +357,18 @@ impl Preview {
         self.plan.as_ref()?.closed.as_ref().filter(|_| may_wait)
     }
 
+    /// Returns `accepted` with the loss of the volumes that are never copied, for a caller that asks
+    /// about them next. Fails like [`submit`] otherwise: that question covers no missing snapshot.
+    pub fn with_missing_volumes(&self, accepted: &[Loss]) -> Result<Vec<Loss>, SubmitError<Risk>> {
+        let mut losses = accepted.to_vec();
+        losses.extend(self.missing_volumes().map(|_| Loss::EmptyVolumes));
+        self.change(&losses)?;
+
+        let others = self.risks.iter().filter(|risk| !matches!(risk, Risk::MissingVolumes(_)));
+        action::check(&others.cloned().collect::<Vec<_>>(), accepted)?;
+        Ok(losses)
+    }
+
     /// Returns the change that starts the move. Fails like [`submit`], so that a caller can stop
     /// before it asks the user.
     pub fn change(&self, accepted: &[Loss]) -> Result<Change, SubmitError<Risk>> {

@@ -253,19 +253,11 @@ pub fn agree(
     question: &str,
     agreed: &Agreed,
 ) -> Result<Vec<Loss>, Failure> {
-    // The question about volumes that are never copied does not cover a missing snapshot.
-    let lacks_snapshot = |risk: &&Risk| matches!(risk, Risk::MissingFiles(files) if files.loss() == Some(Loss::EmptyVolumes));
-    if !agreed.accept.contains(&Loss::EmptyVolumes)
-        && let Some(risk) = preview.risks.iter().find(lacks_snapshot)
-    {
-        return Err(not_accepted(risk.clone()));
-    }
-
     // Empty volumes have a question of their own. The answer or `--yes` accepts the loss of the
     // standby, because scripts of earlier releases have no flag for it.
-    let mut losses = [agreed.accept.as_slice(), &[Loss::NoStandby]].concat();
-    losses.extend(preview.missing_volumes().map(|_| Loss::EmptyVolumes));
-    preview.change(&losses).map_err(|error| error.explain(not_accepted))?;
+    let accepted = [agreed.accept.as_slice(), &[Loss::NoStandby]].concat();
+    let losses =
+        preview.with_missing_volumes(&accepted).map_err(|error| error.explain(not_accepted))?;
 
     volumes::agree(app, question, preview.missing_volumes(), agreed)?;
     Ok(losses)

@@ -151,6 +151,23 @@ fn failover_without_a_complete_snapshot_needs_empty_volumes() {
 }
 
 #[test]
+fn question_about_other_volumes_covers_no_missing_snapshot() {
+    let with_other_volume = |at_standby| {
+        let mut other = facts();
+        has_a_volume(&mut other);
+        failover(Facts { volumes: other.volumes, ..with_snapshot(at_standby) })
+    };
+
+    let losses = with_other_volume(current()).with_missing_volumes(&[Loss::DataLoss]).unwrap();
+    assert_eq!(losses, [Loss::DataLoss, Loss::EmptyVolumes]);
+
+    let preview = with_other_volume(Files::default());
+    let refused = preview.with_missing_volumes(&[Loss::DataLoss]);
+    assert!(matches!(refused, Err(SubmitError::NotAccepted(Risk::MissingFiles(_)))), "{refused:?}");
+    assert!(preview.with_missing_volumes(&[Loss::EmptyVolumes]).is_ok());
+}
+
+#[test]
 fn failover_to_an_old_snapshot_needs_data_loss() {
     let preview = failover(with_snapshot(Files { is_current: false, ..current() }));
     let text = preview.risks[0].text();
