@@ -55,7 +55,8 @@ pub const SUITES: u32 = 8;
 pub const OUTAGES: u32 = 8;
 /// From this format on, workloads have `data.snapshots`, and agents report about snapshots.
 pub const SNAPSHOTS: u32 = 8;
-/// From this format on, the last pass of a move has [its own limit](crate::limits::move_limit).
+/// From this format on, the last pass of a move has [its own limit](crate::limits::move_limit), and
+/// a copy that leaves its `rpo` during a move does not end it.
 pub const MOVE_LIMITS: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;

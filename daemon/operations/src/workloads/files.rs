@@ -42,7 +42,7 @@ pub(crate) async fn read(
 #[must_use]
 pub fn state(files: Files) -> String {
     match files.complete_until {
-        _ if files.is_current => t!("files-current"),
+        _ if files.is_within_rpo() => t!("files-current"),
         Some(time) => t!("files-behind", time = local(time)),
         None => t!("files-incomplete"),
     }

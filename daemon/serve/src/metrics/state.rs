@@ -172,8 +172,8 @@ fn files(page: &mut Page, state: &State, status: &Status) {
     let values = copies.map(|copy| {
         // Only the standby's agent reports that its copy has left the `rpo`.
         let standby = copy.standby.as_ref().filter(|standby| !is_silent(state, status, standby));
-        let is_current = standby.is_some_and(|standby| copy.files_at(standby).is_current);
-        (labels(state, &copy.workload), u64::from(is_current))
+        let is_within_rpo = standby.is_some_and(|standby| copy.files_at(standby).is_within_rpo());
+        (labels(state, &copy.workload), u64::from(is_within_rpo))
     });
 
     page.gauges(

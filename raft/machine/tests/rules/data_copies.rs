@@ -277,10 +277,12 @@ fn last_pass_has_two_minutes_from_format_8_on() {
 }
 
 #[test]
-fn slow_last_pass_outlasts_rpo_unless_it_fails() {
-    use FileTrouble::{Slow, Unreachable};
+fn last_pass_outlasts_rpo_unless_it_needs_the_owner() {
+    use FileTrouble::{OtherVolume, Slow, Unreachable};
 
-    for (format, trouble, moves) in [(8, Slow, true), (8, Unreachable, false), (7, Slow, false)] {
+    let cases =
+        [(8, Slow, true), (8, Unreachable, true), (8, OtherVolume, false), (7, Slow, false)];
+    for (format, trouble, moves) in cases {
         let mut scene = Scene::copying_at(format, with_files());
         let (old, new) = (scene.primary.clone(), scene.standby.clone());
         scene.measure(5_000, |_| ());
@@ -298,6 +300,45 @@ fn slow_last_pass_outlasts_rpo_unless_it_fails() {
             assert_eq!((scene.active(), scene.data().gap), (Some(new), None));
         }
     }
+}
+
+#[test]
+fn copy_may_age_while_the_application_stops() {
+    for (format, stops_for, moves) in [(8, MOVE, true), (8, 2 * MOVE, false), (7, RPO, false)] {
+        let mut scene = Scene::copying_at(format, with_files());
+        let (old, new) = (scene.primary.clone(), scene.standby.clone());
+        scene.measure(5_000, |_| ());
+        scene.act(drill());
+
+        scene.wait(stops_for);
+        scene.measure(RPO + 1, |report| report.trouble = Some(FileTrouble::Slow));
+        assert!(!scene.data().files_at(&name(&new)).is_within_rpo());
+
+        scene.stop_application();
+        assert_eq!(scene.active(), (!moves).then_some(old.clone()), "{format} {stops_for}");
+
+        if moves {
+            scene.measure(0, |report| report.has_final_pass = true);
+            scene.scenario.receipt("w", &old, 1);
+            assert_eq!((scene.active(), scene.data().gap), (Some(new), None));
+        }
+    }
+}
+
+#[test]
+fn copy_that_has_aged_during_a_stop_allows_no_failover() {
+    let mut scene = Scene::following(with_files());
+    let age = |scene: &mut Scene| {
+        scene.measure(2 * RPO, |report| report.trouble = Some(FileTrouble::Slow));
+        scene.data().files_at(&name(&scene.standby)).is_current
+    };
+    scene.measure(5_000, |_| ());
+    scene.act(drill());
+    assert!(age(&mut scene), "control");
+
+    scene.lose_primary_for_good();
+    assert!(!age(&mut scene));
+    assert_eq!(scene.active(), None);
 }
 
 #[test]

@@ -119,9 +119,9 @@ pub struct Files {
     /// The cluster has every file from before this time, in milliseconds since 1970. While its copy
     /// is current, it has later ones, too. `null` if it has no complete copy.
     pub complete_until: Option<Millis>,
-    /// Whether the copy is within `rpo`.
+    /// Whether the copy is within `rpo`, or was so when the present move began.
     pub is_current: bool,
-    /// The reason why the copy is not current, if it is known. At the source, the reason why its
+    /// The reason why the copy is not within `rpo`, if it is known. At the source, the reason why its
     /// last snapshots were not offered.
     pub trouble: Option<FileTrouble>,
     /// Whether it was the source until a failover, and has not compared its files since.
@@ -133,6 +133,12 @@ pub struct Files {
 }
 
 impl Files {
+    /// Unlike `is_current`, this is false for a copy that has aged during a move.
+    #[must_use]
+    pub const fn is_within_rpo(&self) -> bool {
+        self.is_current && self.trouble.is_none()
+    }
+
     /// Returns true if the cluster may have files that no other cluster has.
     #[must_use]
     pub fn has_late_or_kept(&self) -> bool {

@@ -39,7 +39,7 @@ impl FileLoss {
         let files = copy.files_at(cluster);
         let since = match files.complete_until {
             // The log has the time of a current copy only after a handover has asked for it.
-            Some(_) if files.is_current && copy.handover.is_none() => Since::Last(spec.rpo),
+            Some(_) if files.is_within_rpo() && copy.handover.is_none() => Since::Last(spec.rpo),
             Some(time) => Since::Time(time),
             None => Since::Ever,
         };

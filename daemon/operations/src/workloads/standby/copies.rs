@@ -35,10 +35,10 @@ impl Assessment<'_> {
         let found = copy.files_at(&cluster);
 
         // Only the agent reports that a copy has left its `rpo`.
-        if found.is_current && self.facts.silences.of_cluster(&cluster).is_some() {
+        if found.is_within_rpo() && self.facts.silences.of_cluster(&cluster).is_some() {
             return self.add(Subject::Files, State::Unknown, || t!("standby-copy-silent"));
         }
-        if found.is_current {
+        if found.is_within_rpo() {
             let until = volumes.iter().map(|volume| volume.status.complete_until).min().flatten();
             let until = until.filter(|_| volumes.len() == copy.volumes.len());
             let ago = until.map(|until| self.facts.now.saturating_sub(until));

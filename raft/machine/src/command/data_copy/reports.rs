@@ -3,7 +3,7 @@
 
 use verbund_model::resource::{
     Cause, CopiedSecret, CopyRole, Data, DataCopy, DataReport, FileTrouble, FilesReport, Handover,
-    HandoverKind, Millis, Placement, Sealed, SealedSecret, Verdict, Workload,
+    HandoverKind, Millis, PlacedCopy, Placement, Sealed, SealedSecret, Verdict, Workload,
 };
 use verbund_model::{Accepted, ClusterName, Refusal, WorkloadName, phrase};
 
@@ -21,6 +21,7 @@ impl CommandContext<'_> {
     ) -> Decision {
         let spec = &self.existing::<Workload>(name)?.value.spec;
         let (rpo, format) = (spec.rpo, self.state.format());
+        let stop_budget = Millis::from(spec.stop_budget);
         let has_snapshots = spec.copied().is_some_and(|data| !data.snapshots.is_empty());
         let placement = self.existing::<Placement>(name)?;
         let unchanged = Accepted::Unchanged { version: placement.version };
@@ -32,6 +33,10 @@ impl CommandContext<'_> {
 
         let mut copy = held.value.clone();
         let is_source = copy.source == *cluster;
+        let limit = Millis::from(move_limit(rpo, format)) * 1_000;
+        let oldest = self.now.saturating_sub(stop_budget + limit);
+        let is_moving = is_moving(&copy, &placement.value, oldest);
+
         match report {
             DataReport::Reachable { address, .. } if !address.is_well_formed() => {
                 return Err(invalid("report.reachable.address", phrase::not_host_and_port()));
@@ -45,9 +50,9 @@ impl CommandContext<'_> {
                 copy.standby_addresses.insert(claim.clone(), address.clone());
             }
             DataReport::Files(files) if files.round == copy.round => {
-                let is_current =
-                    files.is_current || (format >= MOVE_LIMITS && only_ages(&copy, cluster, files));
-                let files = FilesReport { is_current, ..*files };
+                // The last pass brings every file, so a move needs no recent copy once it has begun.
+                let stays = format >= MOVE_LIMITS && is_moving && copy.files_at(cluster).is_current;
+                let files = FilesReport { is_current: files.is_current || stays, ..*files };
                 note_files(&mut copy, cluster, &files, Millis::from(rpo) * 1_000, self.now);
             }
             DataReport::Snapshots { epoch, trouble }
@@ -59,8 +64,7 @@ impl CommandContext<'_> {
                 if is_source && *epoch == copy.epoch && role == CopyRole::Stopping =>
             {
                 let (kind, began) = (HandoverKind::Planned, self.now);
-                let ends = began + Millis::from(move_limit(rpo, format)) * 1_000;
-                let planned = Handover { kind, began, ends, is_done: None };
+                let planned = Handover { kind, began, ends: began + limit, is_done: None };
                 copy.handover = copy.handover.or((!copy.volumes.is_empty()).then_some(planned));
             }
             DataReport::Secret { epoch, name, sealed, same_values, certificate_ends }
@@ -132,12 +136,15 @@ impl CommandContext<'_> {
     }
 }
 
-/// Returns true if a current copy has left its `rpo` only because the last pass of a move takes long.
-/// The stopped application writes nothing, so the move continues until its own limit.
-fn only_ages(copy: &DataCopy, cluster: &ClusterName, report: &FilesReport) -> bool {
-    copy.handover_of(HandoverKind::Planned).is_some()
-        && copy.files_at(cluster).is_current
-        && report.trouble.is_none_or(|trouble| trouble == FileTrouble::Slow)
+/// Returns true if a move waits for its last pass, or for a stop that began after `oldest`.
+fn is_moving(copy: &DataCopy, placement: &Placement, oldest: Millis) -> bool {
+    let stops = |one: &PlacedCopy| {
+        one.cluster == copy.source && one.role == CopyRole::Stopping && one.since > oldest
+    };
+    match copy.handover {
+        Some(handover) => handover.kind == HandoverKind::Planned,
+        None => placement.copies.iter().any(stops),
+    }
 }
 
 /// Ignores other troubles, because some of them would allow an order to discard the source's files.
