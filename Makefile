@@ -234,7 +234,7 @@ testbed: kubernetes $(if $(POSTGRES),postgres) $(if $(STORAGE),storage)
 testbed-down:
 	@$(debug)/verbund-testbed down --all
 
-application_packages = unbound python3 openssl binutils
+application_packages = unbound python3 openssl binutils rsync
 
 demo-kubernetes: kubernetes postgres
 	$(need) $(application_packages) postgresql-client

@@ -8,12 +8,13 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 use std::process::Command;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use verbund_testbed::{Site, run};
 
 use super::client::{Missing, now};
 use super::trial::Trial;
+use super::volume::KEPT;
 use crate::operator::step;
 
 /// The folders that stand in for claims, by claim.
@@ -59,22 +60,32 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// Copies the kept volume of each claim in `data.snapshots` to a new folder of the site.
+    /// Copies the kept volume of each claim in `data.snapshots` to a new folder of the site, with the
+    /// command in the manual.
     async fn copy_kept_volumes(&self, member: usize, name: &str) -> Result<Folders> {
-        let parent = self.workload.cluster(member)?.directory().join(name);
+        let site = self.workload.cluster(member)?;
+        let parent = site.directory().join(name);
         fs::create_dir_all(&parent)?;
+
+        let (kubectl, namespace) = (site.kubectl_path(), &self.workload.name);
+        let shell =
+            format!(r#"sh -c "{} -n {namespace} exec -i deploy/$0 -- $*""#, kubectl.display());
 
         let mut folders = Folders::new();
         for claim in self.workload.snapshot_claims()? {
-            let volume = self.workload.volume_of(member, &claim).await?;
-            let kept = volume.kept_volumes();
-            ensure!(kept.len() == 1, "expected one kept volume of {claim}, found {kept:?}");
+            let copy = parent.join(&claim);
+            let mut rsync = Command::new("rsync");
+            rsync.env("KUBECONFIG", site.kubeconfig()).args(["-a", "--blocking-io", "-e", &shell]);
+            run(rsync.arg(format!("{claim}-files:/volume/{KEPT}/")).arg(&copy))?;
 
-            let folder = parent.join(&claim);
-            run(Command::new("cp").arg("--archive").arg(&kept[0]).arg(&folder))?;
+            let kept: Vec<_> = fs::read_dir(&copy)?.collect::<Result<_, _>>()?;
+            let [kept] = &kept[..] else {
+                bail!("expected one kept volume of {claim}, found {kept:?}");
+            };
+
             // The kubelet does not apply fsGroup to a hostPath.
-            fs::set_permissions(&folder, Permissions::from_mode(0o777))?;
-            folders.insert(claim, folder);
+            fs::set_permissions(kept.path(), Permissions::from_mode(0o777))?;
+            folders.insert(claim, kept.path());
         }
         Ok(folders)
     }
