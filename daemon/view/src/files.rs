@@ -2,7 +2,7 @@
 //! others, so they appear only in cells, which hide control characters.
 
 use verbund_agent_core::files::protocol::{Fate, KeptFiles};
-use verbund_model::resource::CopyRole;
+use verbund_model::resource::{CopyRole, FileTrouble};
 use verbund_operations::workloads::files::overview::{InCluster, Overview, Volume};
 use verbund_operations::workloads::files::snapshots;
 use verbund_operations::workloads::{files, placing};
@@ -32,7 +32,7 @@ pub fn volumes(overview: &Overview) -> Table {
         let role = one.role.map_or_else(|| t!("data-left"), placing::role);
         for claim in &overview.claims {
             let volume = one.volumes.iter().find(|volume| volume.status.claim == *claim);
-            let cells = volume.map_or_else(|| unknown(one), |volume| cells(volume, overview));
+            let cells = volume.map_or_else(|| unknown(one), |volume| cells(volume, one, overview));
             let place = [one.cluster.to_string(), role.clone(), claim.clone()];
             let mode = overview.modes.get(claim).map(|mode| mode.text());
             table.row(place.into_iter().chain(mode).chain(cells).collect());
@@ -41,7 +41,7 @@ pub fn volumes(overview: &Overview) -> Table {
     table
 }
 
-fn cells(Volume { status, .. }: &Volume, overview: &Overview) -> [String; 4] {
+fn cells(Volume { status, .. }: &Volume, one: &InCluster, overview: &Overview) -> [String; 4] {
     let state = match (status.snapshot, status.complete_until) {
         _ if status.is_sender => t!("files-source"),
         (Some(snapshot), _) => t!(
@@ -57,7 +57,11 @@ fn cells(Volume { status, .. }: &Volume, overview: &Overview) -> [String; 4] {
         }
         (None, None) => t!("files-incomplete"),
     };
+
+    // Between two cycles, no pod offers a snapshot. That is a trouble only if the log says so, too.
+    let is_pause = status.snapshot.is_some() && one.trouble != Some(FileTrouble::Unreachable);
     let state = match status.trouble {
+        Some(FileTrouble::Unreachable) if is_pause => state,
         Some(trouble) if status.detail.is_empty() => format!("{state}; {}", files::cause(trouble)),
         Some(trouble) => format!("{state}; {}: {}", files::cause(trouble), status.detail),
         None => state,
@@ -136,8 +140,8 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn each_claim_has_its_mode_and_the_time_of_its_snapshot() {
+    /// Returns an overview in which the standby has a snapshot of `db`.
+    fn with_snapshot() -> Overview {
         let snapshot = Some(Snapshot { time: 6_000, is_checked: false });
         let status = Status { claim: "db".into(), snapshot, ..Status::default() };
         let standby = InCluster {
@@ -148,7 +152,7 @@ mod tests {
             volumes: vec![Volume { status, kept_files: None }],
             failed: None,
         };
-        let mut overview = Overview {
+        Overview {
             workload: "fach".parse().unwrap(),
             rpo: 60,
             now: 20_000,
@@ -156,8 +160,22 @@ mod tests {
             modes: [("db".into(), CopyMode::Snapshots), ("media".into(), CopyMode::Files)].into(),
             clusters: vec![standby],
             late: Vec::new(),
-        };
+        }
+    }
 
+    #[test]
+    fn pause_between_cycles_is_no_trouble() {
+        let mut overview = with_snapshot();
+        overview.clusters[0].volumes[0].status.trouble = Some(FileTrouble::Unreachable);
+        assert!(!volumes(&overview).render().contains("cannot reach"));
+
+        overview.clusters[0].trouble = Some(FileTrouble::Unreachable);
+        assert!(volumes(&overview).render().contains("cannot reach"));
+    }
+
+    #[test]
+    fn each_claim_has_its_mode_and_the_time_of_its_snapshot() {
+        let mut overview = with_snapshot();
         let text = volumes(&overview).render();
         let state = format!("snapshot of {} (not checked), 14 s ago", local(6_000));
         for part in ["COPIED FROM", "snapshots (not checked)", "live files", &state] {

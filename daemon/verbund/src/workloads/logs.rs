@@ -6,11 +6,12 @@ use verbund_agent_core::{LogLine, LogQuery, Question};
 use verbund_api::wire::Answers;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, now};
+use verbund_client::{Client, now, say};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::workloads::logs::{Tail, lines};
 use verbund_operations::workloads::query::{self, AGAIN};
+use verbund_texts::t;
 use verbund_view::{Tone, clean_line};
 
 use super::answers::tell_failed;
@@ -57,7 +58,11 @@ pub async fn run(app: &App, logs: Logs) -> Result<Exit, Failure> {
         query::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
     if !logs.follow {
         app.output.value(&answers, || screen(app, &answers))?;
-        return Ok(super::answers::tell(&answers));
+        let exit = super::answers::tell(&answers);
+        if exit == Exit::Ok && lines(&answers).is_empty() {
+            say(&t!("logs-none", workload = logs.workload.as_str()));
+        }
+        return Ok(exit);
     }
 
     super::answers::tell(&answers);

@@ -153,6 +153,7 @@ fn logs_and_events_are_readable_at_other_sites() {
             .call(&[&["--context", "anna", "-o", "json", "logs", "register"], none].concat())
             .expect(0);
         assert_eq!(said.json()["copies"][0]["found"], Value::Array(Vec::new()), "{none:?}");
+        assert!(said.err.contains("verbund get pods register"), "{}", said.all());
     }
     let said = cli.call(&["--context", "anna", "logs", "register", "--since", "1h"]).expect(0);
     assert!(said.out.contains(LINE), "{}", said.all());

@@ -192,8 +192,8 @@ fn rewound(data: &Data, gap: &FileGap) -> String {
         t!("late-back-at", claim = entry.claim.as_str(), time = local(since), check = check)
     };
     let mut parts: Vec<String> = data.snapshots.iter().map(one).collect();
-    parts.push(t!("late-writes", cluster = cluster));
     parts.extend((data.claims().count() > 1).then(|| t!("snapshot-oldest-time")));
+    parts.push(t!("late-writes", cluster = cluster));
     parts.join(" ")
 }
 

@@ -23,7 +23,7 @@ impl Assessment<'_> {
         if data.has_claims() {
             let volumes = details.map_or(&[][..], |details| &details.volumes);
             self.files(copy, standby, volumes);
-            if copy.files_at(&standby.cluster).complete_until.is_some() {
+            if copy.files_at(&standby.cluster).is_within_rpo() {
                 data.snapshots.iter().for_each(|entry| self.snapshot(entry, volumes));
             }
         }

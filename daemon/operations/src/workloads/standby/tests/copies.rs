@@ -101,6 +101,9 @@ fn trouble_with_snapshots_has_its_cause_and_way_out() {
         scene.standby(json!("ready"), NOW - 61_000);
         let text = scene.worst(Subject::Files).1;
         assert!(scene.warns() && text.contains(cause) && text.contains(way_out), "{text}");
+
+        let names_the_claim = |check: &Check| check.text().starts_with("files: ");
+        assert!(!scene.assess().checks.iter().any(names_the_claim), "its snapshot is not ready");
     }
 }
 
