@@ -58,7 +58,8 @@ fn cells(Volume { status, .. }: &Volume, one: &InCluster, overview: &Overview) -
         (None, None) => t!("files-incomplete"),
     };
 
-    // Between two cycles, no pod offers a snapshot. That is a trouble only if the log says so, too.
+    // Between two cycles, no pod offers a snapshot, so the standby cannot connect. That matters only
+    // once it is the reason why the copy is not current.
     let is_pause = status.snapshot.is_some() && one.trouble != Some(FileTrouble::Unreachable);
     let state = match status.trouble {
         Some(FileTrouble::Unreachable) if is_pause => state,

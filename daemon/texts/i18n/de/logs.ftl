@@ -3,7 +3,7 @@
 asking-tried = die Cluster lassen sich nicht zum Fachverfahren { $workload } befragen
 asking-failed = { $cluster } ({ $site }): { $detail }
 asking-nowhere = das Fachverfahren { $workload } hat zurzeit keine Kopie. „verbund why { $workload }“ zeigt den Grund
-logs-none = Es gibt keine solchen Log-Zeilen. „verbund get pods { $workload }“ listet die Pods auf. Ein gelöschter Pod hat kein Log; --follow wartet auf neue Zeilen.
+logs-none = Keine Log-Zeilen gefunden. „verbund get pods { $workload }“ listet die Pods auf. Ein gelöschter Pod hat kein Log; --follow wartet auf neue Zeilen.
 events-none = Die Cluster haben keine Ereignisse.
 
 page-output = Logs

@@ -3,7 +3,7 @@
 asking-tried = cannot ask the clusters about the workload { $workload }
 asking-failed = { $cluster } ({ $site }): { $detail }
 asking-nowhere = the workload { $workload } has no copy at present. "verbund why { $workload }" shows the reason
-logs-none = There are no such log lines. "verbund get pods { $workload }" lists the pods. A deleted pod has no log; --follow waits for new lines.
+logs-none = No log lines were found. "verbund get pods { $workload }" lists the pods. A deleted pod has no log; --follow waits for new lines.
 events-none = The clusters have no events.
 
 page-output = Logs

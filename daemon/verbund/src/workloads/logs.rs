@@ -59,7 +59,9 @@ pub async fn run(app: &App, logs: Logs) -> Result<Exit, Failure> {
     if !logs.follow {
         app.output.value(&answers, || screen(app, &answers))?;
         let exit = super::answers::tell(&answers);
-        if exit == Exit::Ok && lines(&answers).is_empty() {
+        let has_lines =
+            answers.copies.iter().flat_map(|copy| &copy.found).any(|all| !all.is_empty());
+        if exit == Exit::Ok && !has_lines {
             say(&t!("logs-none", workload = logs.workload.as_str()));
         }
         return Ok(exit);
