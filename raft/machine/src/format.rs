@@ -8,8 +8,8 @@
 use verbund_identity::{Statement, StatementError};
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Action, DataReport, DatabaseReport, ExceptionSubject, FailoverAuthority, FileTrouble, UserRole,
-    VoterFinding,
+    Access, Action, DataReport, DatabaseReport, ExceptionSubject, FailoverAuthority, FileTrouble,
+    UserRole, VoterFinding,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
@@ -58,6 +58,8 @@ pub const SNAPSHOTS: u32 = 8;
 /// From this format on, the last pass of a move has [its own limit](crate::limits::move_limit), and
 /// a copy that leaves its `rpo` during a move does not end it.
 pub const MOVE_LIMITS: u32 = 8;
+/// From this format on, the policy `federation` can restrict reads, and sets budgets.
+pub const NEED_TO_KNOW: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.
@@ -226,6 +228,12 @@ const fn written_from(kind: Kind) -> u32 {
 impl State {
     pub(crate) fn limits(&self) -> WorkloadLimits {
         WorkloadLimits::of(self.format())
+    }
+
+    /// Returns who may read what.
+    #[must_use]
+    pub fn access(&self) -> Access {
+        if self.format() >= NEED_TO_KNOW { self.index.access } else { Access::Open }
     }
 
     /// Returns the format that must be switched on before the command can be applied. Returns

@@ -21,9 +21,6 @@ use crate::record::chain_start;
 use crate::state::{Progress, State};
 use crate::tables::{Mark, Marked, Single, Tables, Target};
 
-/// The name of the policy that genesis sets.
-const FIRST_POLICY: &str = "federation";
-
 impl State {
     /// Returns the state before the first entry. Also fails for content that a later command would
     /// be refused for, such as a trust anchor that is not a CA certificate, a duplicate key, or
@@ -45,7 +42,8 @@ impl State {
         let timings = genesis.timings.unwrap_or_default();
         check_timings(&timings).map_err(|refusal| rule("timings", refusal.to_string()))?;
         founding.put(TimingsInForce { timings, ..TimingsInForce::default() });
-        let policy = PolicyName::new(FIRST_POLICY).map_err(|e| rule("policy", e.to_string()))?;
+        let policy =
+            PolicyName::new(Policy::FEDERATION).map_err(|e| rule("policy", e.to_string()))?;
         founding.put(Policy { name: policy, document: genesis.policy.clone() });
 
         founding.organisation(&genesis)?;

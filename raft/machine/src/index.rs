@@ -5,9 +5,9 @@ mod orders;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident, KeyOwner,
-    LicenceVeto, Millis, Organisation, Outage, Placement, Policy, RegisteredKey, RoleBinding,
-    SignIn, StoredData, UserRole, Verdict, Workload,
+    Access, ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident,
+    KeyOwner, LicenceVeto, Millis, Organisation, Outage, Placement, Policy, RegisteredKey,
+    RoleBinding, SignIn, StoredData, UserRole, Verdict, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
@@ -24,6 +24,8 @@ use crate::object::Object;
 pub(crate) struct Index {
     /// True if the log format has rules. Before that, `minimum` is a policy like any other.
     pub(crate) has_rules: bool,
+    /// The access that the policy `federation` sets, whatever the log format is.
+    pub(crate) access: Access,
     pub(crate) live_keys: OrdMap<(OrgName, UserId), OrdSet<KeyId>>,
     pub(crate) administrators: OrdMap<OrgName, OrdSet<UserId>>,
     pub(crate) counts: OrdMap<OrgName, Counts>,
@@ -294,6 +296,9 @@ impl Index {
     }
 
     pub(crate) fn policy(&mut self, policy: &Policy, present: bool) {
+        if policy.name.as_str() == Policy::FEDERATION {
+            self.access = if present { policy.access() } else { Access::Open };
+        }
         if self.has_rules && policy.name.as_str() == Policy::MINIMUM {
             self.inventory.set_minimum(if present { policy.demanded() } else { [].into() });
         }
