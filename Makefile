@@ -24,6 +24,7 @@ Test
   make check            run what CI runs: format, lints, the four tiers of tests, chaos, demo (root)
   make e2e WHAT=...     run end-to-end suites; SHORT=1 runs their short forms; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
+                        ACCESS=open or need-to-know sets the mode of all runs
   make chaos-controls   check that make chaos finds ten bugs that are put in on purpose (root)
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
   make chaos-application
@@ -94,6 +95,7 @@ define bench_choices
 Choose one with make bench WHAT=...
   etcd       the planner, and a comparison with etcd (default)
   scale      apply, idle cost, status and the loss of a site, with SITES=20, WORKLOADS=2000 and a tenth of them; CLUSTERS=1 KIB=20 IDLE=300
+             ACCESS=need-to-know measures filtered lists and sealed manifests
   history    joining, a short backup and its restore, with a short history and with ten times as much
   failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
   exclusion  how fast all sites close their connections to an excluded member; SITES=20 RUNS=10; SITES=5 takes 4 minutes
@@ -359,7 +361,7 @@ chaos_packages = nftables iproute2 mount util-linux e2fsprogs xfsprogs bind9-dns
 chaos:
 	$(need) $(chaos_packages)
 	$(build) --bin verbund --bin verbund-chaos
-	$(debug)/verbund-chaos $(or $(RUNS),$(chaos_runs))
+	$(debug)/verbund-chaos $(ACCESS:%=--access %) $(or $(RUNS),$(chaos_runs))
 
 chaos-controls:
 	$(need) $(chaos_packages) git patch
@@ -420,7 +422,7 @@ bench-scale: WORKLOADS ?= 2000
 bench-scale: dist
 	$(build) --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund $(debug)/verbund-bench scale --workloads $$((($(WORKLOADS) + 9) / 10)),$(WORKLOADS) \
-	  $(SITES:%=--sites %) $(CLUSTERS:%=--clusters %) $(KIB:%=--kib %) $(IDLE:%=--idle %)
+	  $(SITES:%=--sites %) $(CLUSTERS:%=--clusters %) $(KIB:%=--kib %) $(IDLE:%=--idle %) $(ACCESS:%=--access %)
 
 bench-history: dist
 	$(build) --bin verbund-bench

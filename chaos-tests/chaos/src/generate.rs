@@ -95,7 +95,8 @@ pub fn schedule(seed: u64) -> Schedule {
         random.round(act, &faults, timings);
     }
 
-    Schedule { nodes, timings, delay, owners: seed, steps: random.steps }
+    let need_to_know = seed.is_multiple_of(2);
+    Schedule { nodes, timings, delay, owners: seed, need_to_know, steps: random.steps }
 }
 
 impl Generator {

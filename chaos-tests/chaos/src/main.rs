@@ -25,7 +25,7 @@ mod shop;
 mod world;
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -55,6 +55,9 @@ struct Options {
     /// Continue after a finding.
     #[arg(long)]
     keep_going: bool,
+    /// Use this access in all runs. Otherwise each schedule decides, and even seeds have need-to-know.
+    #[arg(long, value_parser = ["open", "need-to-know"])]
+    access: Option<String>,
     /// Only print the schedules.
     #[arg(long, conflicts_with = "minutes")]
     print: bool,
@@ -91,7 +94,7 @@ fn main() -> Result<ExitCode> {
     let mut summary = Summary::default();
     for name in options.runs.iter().cloned().chain(new_seeds) {
         // After Ctrl-C, the earlier runs still count.
-        if let Err(error) = summary.run(&runtime, &options.directory, name) {
+        if let Err(error) = summary.run(&runtime, &options, name) {
             summary.print(start.elapsed());
             return Err(error);
         }
@@ -123,13 +126,19 @@ fn read(name: &str) -> Result<Schedule> {
 }
 
 impl Summary {
-    fn run(&mut self, runtime: &Runtime, parent: &Path, name: String) -> Result<()> {
-        let schedule = read(&name)?;
+    fn run(&mut self, runtime: &Runtime, options: &Options, name: String) -> Result<()> {
+        let (mut schedule, parent) = (read(&name)?, &options.directory);
+        if let Some(access) = &options.access {
+            schedule.need_to_know = access != "open";
+        }
         fs::create_dir_all(parent)?;
 
         for _ in 0..TRIES {
             let (nodes, timings, delay) = (&schedule.nodes, schedule.timings, schedule.delay);
-            println!("== {name}: nodes of each site {nodes:?}, timings {timings:?}, delay {delay}");
+            let access = if schedule.need_to_know { "need to know" } else { "open" };
+            println!(
+                "== {name}: nodes of each site {nodes:?}, timings {timings:?}, delay {delay}, {access}"
+            );
             let directory = tempfile::Builder::new().prefix("").tempdir_in(parent)?.keep();
 
             let file = directory.join("schedule.json");

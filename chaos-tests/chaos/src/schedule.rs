@@ -19,6 +19,9 @@ pub struct Schedule {
     /// The seed of the owners' acts, which run beside the steps.
     #[serde(default)]
     pub owners: u64,
+    /// True if the federation restricts reads, and seals manifests.
+    #[serde(default)]
+    pub need_to_know: bool,
     pub steps: Vec<Step>,
 }
 
@@ -182,13 +185,14 @@ impl fmt::Display for Step {
 /// Writes JSON with one step in each line, so that people can shorten a schedule by hand.
 impl fmt::Display for Schedule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { nodes, timings, delay, owners, steps } = self;
+        let Self { nodes, timings, delay, owners, need_to_know, steps } = self;
         let timings = serde_json::to_string(timings).map_err(|_| fmt::Error)?;
         let steps: Vec<String> = steps.iter().map(|step| format!("  {step}")).collect();
 
         writeln!(
             f,
-            "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"owners\": {owners}, \"steps\": ["
+            "{{\"nodes\": {nodes:?}, \"timings\": {timings}, \"delay\": {delay}, \"owners\": {owners}, \
+             \"need_to_know\": {need_to_know}, \"steps\": ["
         )?;
         write!(f, "{}\n]}}", steps.join(",\n"))
     }

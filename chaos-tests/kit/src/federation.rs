@@ -48,9 +48,17 @@ pub struct Settings {
     pub timings: &'static str,
     /// The address that the first site's certificates name for its revocation list.
     pub pki_url: Option<&'static str>,
+    pub need_to_know: bool,
 }
 
 impl Settings {
+    /// Returns the default settings for a federation with `need-to-know`. With
+    /// `VERBUND_KIT_ACCESS=open`, it is open instead.
+    #[must_use]
+    pub fn restricted() -> Self {
+        Self { need_to_know: !has_access("open"), ..Self::default() }
+    }
+
     fn network(&self, site: usize) -> SiteNetwork {
         self.networks.get(site).cloned().unwrap_or_default()
     }
@@ -67,7 +75,7 @@ impl Settings {
 
 impl Default for Settings {
     /// Returns settings with one coordinator, which is the fastest option for tests about other
-    /// topics.
+    /// topics. The federation is open, unless `VERBUND_KIT_ACCESS` is `need-to-know`.
     fn default() -> Self {
         let (networks, delayed) = (Vec::new(), BTreeMap::new());
         Self {
@@ -79,8 +87,13 @@ impl Default for Settings {
             binary: None,
             timings: "quick",
             pki_url: None,
+            need_to_know: has_access("need-to-know"),
         }
     }
+}
+
+fn has_access(wanted: &str) -> bool {
+    std::env::var("VERBUND_KIT_ACCESS").is_ok_and(|access| access == wanted)
 }
 
 /// A federation. All processes end on drop. If a test panics, the ends of all logs are printed
@@ -121,6 +134,7 @@ impl Federation {
         if let Some(url) = settings.pki_url {
             more.extend(["--pki-url", url]);
         }
+        more.extend(settings.need_to_know.then_some("--need-to-know"));
         // Earlier releases do not know the option, and found with the timings of `quick`.
         if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
             more.extend(["--timings", settings.timings]);

@@ -18,6 +18,7 @@ pub mod canary;
 pub mod capture;
 pub mod checker;
 pub mod cli;
+pub mod clock;
 pub mod cluster;
 pub mod delay;
 pub mod der;

@@ -119,10 +119,11 @@ impl Site {
         // The kit reads metrics from loopback only.
         let metrics = self.metrics_port;
         let (data, passphrase) = (self.data_dir(), cli.passphrase_file());
+        let low_disk = if extra.contains("lowDiskBytes") { "" } else { "lowDiskBytes: 64MiB\n" };
         let yaml = format!(
             "dataDir: {}\nsite: {}\nlisten:\n  peers: [\"{listen}\"]\n  admin: [\"{admin}\"]\n  \
              agents: [\"{agents}\"]\n  metrics: [\"127.0.0.1:{metrics}\"]\nadvertise: [\"{peer}\"]\n\
-             passphraseSource: file:{}\nlowDiskBytes: 64MiB\n{extra}\n",
+             passphraseSource: file:{}\n{low_disk}{extra}\n",
             data.display(),
             self.name,
             passphrase.display(),

@@ -29,6 +29,7 @@ mod routes;
 mod selector;
 mod service;
 mod settings;
+pub mod share;
 pub mod silence;
 pub mod status;
 pub mod wire;

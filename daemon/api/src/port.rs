@@ -6,6 +6,7 @@ mod formats;
 mod question;
 mod settled;
 mod state;
+mod watched;
 
 use std::future::Future;
 use std::sync::Arc;
@@ -17,10 +18,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use verbund_identity::{AskedBy, SignatureVerifier};
-use verbund_model::resource::{Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload};
+use verbund_model::resource::{
+    Access, Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload,
+};
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_model::{
-    ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, SiteName, UserId,
+    ClusterName, FederationId, Hash, KeyId, NodeId, OrgName, Outcome, Refusal, SiteName, UserId,
     WorkloadName,
 };
 
@@ -34,7 +37,8 @@ pub use directives::{
 pub use formats::{Formats, NodeFormat};
 pub use question::{CopyAnswer, NoAnswer, SignedQuestion};
 pub use state::StateReader;
-pub use verbund_machine::{Among, Detail};
+pub use verbund_machine::{Among, Detail, Reader};
+pub use watched::Watched;
 
 /// The federation, as seen from one of its nodes.
 pub trait Federation: Send + Sync + 'static {
@@ -56,19 +60,17 @@ pub trait Federation: Send + Sync + 'static {
         consistency: Consistency,
     ) -> impl Future<Output = Result<View, ReadError>> + Send;
 
-    /// Returns the status of the federation and of this node. Answers from what this node knows,
-    /// without asking others.
-    fn status(&self) -> impl Future<Output = Status> + Send;
+    /// Returns the status of the federation and of this node, with the notices that the reader may
+    /// see. Answers from what this node knows, without asking others.
+    fn status(&self, reader: &Reader) -> impl Future<Output = Status> + Send;
 
-    /// Streams all changes of resources of `kinds`, starting with the entry at index `from`, even
-    /// if this node has not applied it yet. The changes are ordered by (index, part), without gaps
+    /// Streams the changes that [`Watched::items`] returns, starting with the entry at index `from`,
+    /// even if this node has not applied it yet. The changes are ordered by (index, part), without gaps
     /// or repeats. [`WatchItem::Progress`] may occur between any two entries. Fails with
     /// [`WatchError::Gone`] if an entry from `from` on is no longer available.
     fn watch(
         &self,
-        from: u64,
-        kinds: &[Kind],
-        detail: Detail,
+        watched: Watched,
     ) -> impl Future<Output = Result<BoxStream<'static, WatchResult>, WatchError>> + Send;
 
     /// Exports audit records in the format that `verbund audit verify` reads.
@@ -161,8 +163,15 @@ pub struct View {
     pub age: Duration,
 }
 
-/// A state at one index. All methods answer for that index.
+/// A state at one index, as one reader sees it. All methods answer for that index and reader. Until
+/// [`ReadState::read_by`] names a key, it shows only what every key may see.
 pub trait ReadState: Send + Sync {
+    /// Returns the same state as this key sees it.
+    fn read_by(self: Arc<Self>, key: &KeyId) -> Arc<dyn ReadState>;
+    fn reader(&self) -> &Reader;
+    fn access(&self) -> Access;
+    /// Fails if the reader may not do what is `needed`.
+    fn check(&self, needed: Needs<'_>) -> Result<(), Refusal>;
     fn federation(&self) -> FederationId;
     fn generation(&self) -> u32;
     /// Returns the index of the last applied entry.
@@ -174,10 +183,8 @@ pub trait ReadState: Send + Sync {
     fn time(&self) -> Millis;
     /// Returns one resource. `None` also if the name is not valid for that kind.
     fn get(&self, kind: Kind, name: &str) -> Option<Resource>;
-    /// Returns up to `limit` resources of a kind, ordered by name, after the name `after` (which
-    /// need not exist).
-    fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource>;
-    /// Like [`ReadState::list`], for a part of the resources, and of their fields.
+    /// Returns up to `limit` resources from a part of a kind, ordered by name, after the name `after`
+    /// (which need not exist).
     fn list_part(
         &self,
         kind: Kind,
@@ -185,8 +192,11 @@ pub trait ReadState: Send + Sync {
         after: Option<&str>,
         limit: usize,
     ) -> Vec<Resource>;
-    /// Returns a registered key, or that of a sign-in.
+    /// Returns a registered key, or that of a sign-in, whoever the reader is. Use it only to
+    /// authenticate a caller.
     fn key(&self, id: &KeyId) -> Option<RegisteredKey>;
+    /// Returns the ids of the first registered key and of the first sign-in from `first` on.
+    fn keys_from(&self, first: &KeyId) -> Vec<KeyId>;
     /// Returns the key's session with the highest number; `None` if it never had one.
     fn session(&self, key: &KeyId) -> Option<SessionInfo>;
     /// Returns the genesis document, byte for byte.
@@ -195,6 +205,18 @@ pub trait ReadState: Send + Sync {
     /// or list of losses of `verbund-planner`. Fails with the refusal that the corresponding
     /// command would get. May take a while.
     fn ask(&self, question: &Question, now: Millis) -> Result<Box<RawValue>, Refusal>;
+}
+
+/// What a reader must see for a request.
+#[derive(Clone, Copy, Debug)]
+pub enum Needs<'a> {
+    Everything,
+    /// A workload, which may have been deleted.
+    Workload(&'a WorkloadName),
+    /// A registered key, or that of a sign-in.
+    Key(&'a KeyId),
+    /// The resource of this kind and name, if the reader's organisation had one.
+    Lookup(Kind, &'a str),
 }
 
 /// The contents of an audit export.
@@ -291,6 +313,9 @@ pub enum SubmitError {
         /// The leader.
         node: NodeId,
     },
+    /// The author's organisation has used its daily budget.
+    #[error("organisation {organisation} has used its budget of {daily_bytes} bytes a day")]
+    OverBudget { organisation: OrgName, daily_bytes: u64 },
     /// An alarm has stopped writes.
     #[error("the alarm {} has stopped all writes", alarm.name)]
     WritesStopped { alarm: Notice },
@@ -333,12 +358,15 @@ pub enum WatchItem {
 /// An item of a watch, or the reason why the watch ended early.
 pub type WatchResult = Result<WatchItem, WatchInterrupted>;
 
-/// Why a running watch ended. The client can resume it after the last event that it received.
+/// Why a running watch ended. Unless its share has changed, the client can resume it after the last
+/// event that it received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatchInterrupted {
     /// The reader was too slow: the next events for it are no longer in memory.
     #[error("the reader was too slow")]
     Lagged,
+    #[error("the reader now sees other resources")]
+    ShareChanged,
     #[error("the daemon is stopping")]
     Stopping,
 }

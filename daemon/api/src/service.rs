@@ -7,16 +7,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use http::{HeaderMap, HeaderName, HeaderValue};
 use verbund_identity::Subject;
 use verbund_identity::login::LOGIN_NAME_DIGITS;
-use verbund_model::resource::KeyOwner;
-use verbund_model::view::Kind;
-use verbund_model::{Hash, UserId};
+use verbund_model::resource::{Access, KeyOwner};
+use verbund_model::{Hash, KeyId, UserId};
 use verbund_texts::t;
 
 use crate::caller::Caller;
 use crate::gate::Gate;
-use crate::port::{Consistency, Federation, ReadState, View};
+use crate::port::{Consistency, Federation, Needs, ReadState, View};
 use crate::problem::{Problem, ProblemKind};
 use crate::settings::Settings;
+use crate::share::{Share, VERBUND_SHARE};
 
 /// The index of the state that an answer shows, or of the log entry that it describes.
 pub const VERBUND_INDEX: HeaderName = HeaderName::from_static("verbund-index");
@@ -67,31 +67,35 @@ impl<F: Federation> Service<F> {
         tokio::time::timeout(self.settings.request_timeout, answer).await.ok()
     }
 
-    /// Returns the state, for a caller who may read it.
+    /// Returns the state as a caller sees it. Fails if the caller may not read.
     pub async fn read_for(
         &self,
         caller: &Caller,
         consistency: Consistency,
     ) -> Result<Reading, Problem> {
         let name = reader_name(caller)?;
-        let reading = self.read(consistency).await?;
-        check_reader(name, &*reading.view.state)?;
+        let mut reading = self.read(consistency).await?;
+
+        reading.key = check_reader(name, &*reading.view.state)?;
+        reading.view.state = reading.view.state.read_by(&reading.key);
         Ok(reading)
     }
 
-    /// Returns the state without checking the caller.
+    /// Returns the state as every key sees it, without checking the caller.
     pub async fn read(&self, consistency: Consistency) -> Result<Reading, Problem> {
         let view = self
             .in_time(self.federation.read(consistency))
             .await
             .ok_or_else(Problem::timeout)??;
-        Ok(Reading { view, consistency })
+        Ok(Reading { view, key: KeyId::default(), consistency })
     }
 }
 
 /// A state, and how it was read.
 pub struct Reading {
     pub view: View,
+    /// The reader's key. All zeros if nobody was checked.
+    pub key: KeyId,
     consistency: Consistency,
 }
 
@@ -106,7 +110,22 @@ impl Reading {
             let age = u64::try_from(self.view.age.as_millis()).unwrap_or(u64::MAX);
             headers.insert(VERBUND_AGE_MS, HeaderValue::from(age.min(MAX_AGE_MS)));
         }
+        if let Some(share) = self.share() {
+            headers.insert(VERBUND_SHARE, HeaderValue::from_static(share.as_str()));
+        }
         headers
+    }
+
+    /// Returns the reader's share. `None` in a federation in which every key reads everything.
+    pub fn share(&self) -> Option<Share> {
+        let state = &self.view.state;
+        (state.access() == Access::NeedToKnow).then(|| Share::of(state.reader()))
+    }
+
+    /// Fails if the reader does not see what a request needs.
+    pub fn check(&self, needed: Needs<'_>) -> Result<(), Problem> {
+        let checked = self.view.state.check(needed);
+        checked.map_err(|refusal| Problem::from(refusal).headers(&self.headers()))
     }
 }
 
@@ -125,28 +144,24 @@ pub fn reader_name(caller: &Caller) -> Result<&UserId, Problem> {
     }
 }
 
-/// Fails if the key for which a certificate was issued is no longer registered to a user or
-/// coordinator.
-pub fn check_reader(name: &UserId, state: &dyn ReadState) -> Result<(), Problem> {
+/// Returns the key for which a certificate was issued. Fails if it is no longer registered to a user
+/// or coordinator.
+pub fn check_reader(name: &UserId, state: &dyn ReadState) -> Result<KeyId, Problem> {
     // The name is a prefix of the key's id, so only the first key at or after it can match.
     let digits = name.as_str();
     let first = (digits.len() == LOGIN_NAME_DIGITS)
         .then(|| format!("{digits:0<64}").parse::<Hash>().ok())
         .flatten();
     let key = first.and_then(|first| {
-        let next = |kind| state.list(kind, Some(&first.to_string()), 1).pop();
-        state.key(&verbund_model::KeyId(first)).or_else(|| {
-            let mut all = [Kind::Key, Kind::SignIn].into_iter().filter_map(next);
-            let found = all.find(|one| one.metadata.name.starts_with(digits))?;
-            state.key(&found.metadata.name.parse().ok()?)
-        })
+        let mut all = state.keys_from(&KeyId(first)).into_iter();
+        state.key(&all.find(|id| id.to_string().starts_with(digits))?)
     });
     match key {
         Some(key)
             if !key.revoked
                 && matches!(key.owner, KeyOwner::User { .. } | KeyOwner::Coordinator) =>
         {
-            Ok(())
+            Ok(key.id)
         }
         _ => Err(unauthenticated(|| t!("problem-certificate-key"))),
     }

@@ -59,9 +59,13 @@ impl ApiError {
     /// Returns true if the daemon does not know the requested kind of resource. Every release then
     /// lists its kinds.
     pub(crate) fn is_unknown_kind(&self) -> bool {
-        let lists_kinds =
-            matches!(self, Self::Problem(problem) if problem.more.contains_key("kinds"));
-        lists_kinds && self.kind() == Some(ProblemKind::NoSuchPath)
+        self.field("kinds").is_some() && self.kind() == Some(ProblemKind::NoSuchPath)
+    }
+
+    /// Returns a field that only some kinds of problems have.
+    pub(crate) fn field(&self, name: &str) -> Option<&serde_json::Value> {
+        let Self::Problem(problem) = self else { return None };
+        problem.more.get(name)
     }
 
     /// Returns true if the same request may succeed a moment later, at this or another node.

@@ -35,8 +35,8 @@ mod tests;
 
 use std::io::Write as _;
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use author::known_author;
@@ -55,7 +55,9 @@ use session::Session;
 use tokio::sync::{Mutex, OnceCell};
 pub use typed::{from_resource, read_all};
 pub use verbund_api::Move;
+use verbund_api::VERBUND_CONSISTENCY;
 use verbund_api::port::Consistency;
+use verbund_api::share::{Share, VERBUND_SHARE};
 use verbund_config::files;
 use verbund_keys::{Author, PassphraseSource};
 use verbund_model::KeyId;
@@ -87,6 +89,8 @@ pub struct Client {
     /// The latest log format that is known to be switched on.
     format: Arc<AtomicU32>,
     clocks: Arc<Clocks>,
+    /// The share that the last answer named.
+    share: Arc<std::sync::Mutex<Option<Share>>>,
 }
 
 /// The variable with the ID token of a pipeline's job.
@@ -138,6 +142,7 @@ impl Client {
             own_session: None,
             format: Arc::default(),
             clocks: Arc::default(),
+            share: Arc::default(),
         }
     }
 
@@ -151,6 +156,7 @@ impl Client {
             reader: Arc::default(),
             login: Arc::default(),
             own_session: Some(Arc::default()),
+            share: Arc::default(),
             ..self.clone()
         }
     }
@@ -159,6 +165,31 @@ impl Client {
     #[must_use]
     pub const fn is_signed_in(&self) -> bool {
         self.own_session.is_some()
+    }
+
+    /// Returns the part of the state that the last read saw. `None` in an open federation, and before
+    /// the first read.
+    #[must_use]
+    pub fn share(&self) -> Option<Share> {
+        *self.share.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns true if the last read saw only a part of the state. A missing resource may then be
+    /// hidden.
+    #[must_use]
+    pub fn sees_part(&self) -> bool {
+        self.share().is_some_and(|share| share != Share::All)
+    }
+
+    /// Notes the share in the headers of an answer from the state.
+    fn note_share(&self, headers: &::http::HeaderMap) {
+        if headers.contains_key(VERBUND_CONSISTENCY) {
+            self.set_share(headers.get(VERBUND_SHARE).and_then(|word| word.to_str().ok()));
+        }
+    }
+
+    fn set_share(&self, word: Option<&str>) {
+        *self.share.lock().unwrap_or_else(PoisonError::into_inner) = word.map(Share::parse);
     }
 
     /// Returns true if a log format is switched on. Once it is, no site is asked again.

@@ -10,6 +10,7 @@ use futures::future::join_all;
 use futures::{StreamExt as _, TryStreamExt as _};
 use serde::de::DeserializeOwned;
 use verbund_api::port::Consistency;
+use verbund_api::share::SHARE_FIELD;
 use verbund_api::wire::ResourceList;
 use verbund_api::{
     Continue, MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECTORY, VERBUND_INDEX,
@@ -55,7 +56,8 @@ fn next_limit(bytes: u64, items: usize) -> usize {
 }
 
 impl Client {
-    /// Returns one resource, or `None` if it does not exist.
+    /// Returns one resource, or `None` if it does not exist, or belongs to another organisation and
+    /// is hidden. Fails if the key would not even see one of its own organisation.
     pub async fn get(&self, kind: Kind, name: &str) -> Result<Option<Read<Resource>>, Failure> {
         Ok(self
             .one(kind, name, self.consistency.as_str())
@@ -88,7 +90,12 @@ impl Client {
         let path = format!("/v1/{}/{}?consistency={consistency}", kind.plural(), escape(name));
         match self.read(&path).await? {
             Ok(read) => Ok(Some(read)),
-            Err(error) if error.kind() == Some(ProblemKind::NotFound) => Ok(None),
+            Err(error) if error.kind() == Some(ProblemKind::NotFound) => {
+                if let Some(word) = error.field(SHARE_FIELD) {
+                    self.set_share(word.as_str());
+                }
+                Ok(None)
+            }
             Err(error) => {
                 Err(error.failure(t!("client-reading", what = format!("{}/{name}", kind.plural()))))
             }
@@ -441,6 +448,7 @@ impl Client {
                     }
                 }
                 Ok((headers, value)) => {
+                    self.note_share(&headers);
                     if path.contains("consistency=linearizable") {
                         http.note_proof().await;
                     }

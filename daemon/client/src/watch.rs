@@ -1,5 +1,6 @@
 //! Watches changes in order. After a broken connection, continues at the last position. If a site
-//! that has sent something is excluded, begins again at another one.
+//! that has sent something is excluded, begins again at another one. If the user's share changes,
+//! begins again with the current state.
 
 use std::time::Duration;
 
@@ -7,6 +8,7 @@ use ::http::{HeaderName, Method};
 use http_body_util::BodyExt as _;
 use hyper::body::Bytes;
 use verbund_api::port::Consistency;
+use verbund_api::share::SHARE_CHANGED_FIELD;
 use verbund_api::wire::{Bookmark, Omit};
 use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::SiteName;
@@ -41,7 +43,8 @@ struct Position {
 impl Client {
     /// Watches resources of `kinds`, or all resources if that is empty. Starts with the current
     /// state or at a position. Passes each item to `each` until that returns false. Connects again
-    /// when the connection breaks. Fails if it cannot continue.
+    /// when the connection breaks, and passes the current state again when the user's share has
+    /// changed. Fails if it cannot continue.
     pub async fn watch(
         &self,
         kinds: &[Kind],
@@ -100,6 +103,11 @@ impl Client {
                 continue;
             }
 
+            if error.field(SHARE_CHANGED_FIELD).is_some() {
+                at = Position::default();
+                continue;
+            }
+
             if error.kind() == Some(ProblemKind::BadQuery) && !omit.is_empty() {
                 omit = &[];
                 continue;
@@ -155,6 +163,7 @@ impl Client {
             }
         };
 
+        self.note_share(response.headers());
         let source = response.extensions().get::<SiteName>();
         sources.extend(source.filter(|site| !sources.contains(site)).cloned());
 

@@ -1,6 +1,7 @@
 //! Members and their common decisions: admission, users, coordinators, evidence, suspension and
 //! exclusion.
 
+pub mod access;
 pub mod admission;
 pub mod appointment;
 pub mod checklist;

@@ -148,7 +148,7 @@ impl<'a> Instance<'a> {
         };
 
         let exists =
-            |login: &&String| call.portal.mirror.version(Kind::Order, &name_under(login)).is_some();
+            |login: &&String| call.mirror().version(Kind::Order, &name_under(login)).is_some();
         let own = [&caller.name].into_iter().chain(&caller.former_names).find(exists);
         let name: OrderName = name_under(own.unwrap_or(&caller.name)).parse()?;
 

@@ -109,7 +109,7 @@ impl Subscription {
     /// Notes that a resource has changed. With `None`, any may have.
     pub fn note(&self, portal: &Portal, change: Option<(Kind, String)>) {
         let every = |kind: &EventKind| {
-            let names = kind.resource().map(|of| portal.mirror.names(of, |_| true));
+            let names = kind.resource().map(|of| portal.mirror(&self.caller).names(of, |_| true));
             std::iter::repeat(*kind).zip(names.unwrap_or_default())
         };
         self.schedule_now(match change {
@@ -220,6 +220,16 @@ impl Subscription {
         }
     }
 
+    /// Returns true if a resource that the mirror lacks is not merely hidden from the client. Fails if
+    /// its user has lost all roles. A mirror that is still to be filled reports all resources again.
+    async fn is_gone(&self, portal: &Portal, kind: Kind, name: &str) -> Result<bool, Failure> {
+        let client = &self.caller.client;
+        if client.sees_part() {
+            return Ok(client.get(kind, name).await?.is_none());
+        }
+        Ok(portal.mirror(&self.caller).is_known())
+    }
+
     /// Returns `None` if the receiver needs no event about this resource.
     async fn deliver(
         &self,
@@ -229,8 +239,12 @@ impl Subscription {
         let Some(of) = kind.resource() else { return self.deliver_alerts(portal, name).await };
         let subject = subject((*kind, name));
         let before = portal.store.delivered(&self.id, &subject)?;
-        let Some(resource) = portal.mirror.one(of, name) else {
+        let Some(resource) = portal.mirror(&self.caller).one(of, name) else {
             let Some(before) = before else { return Ok(None) };
+            if !self.is_gone(portal, of, name).await? {
+                return Ok(None);
+            }
+
             let mut outcome = None;
             // A deleted ticket must not stay open at the receiver.
             if let Some(mut ticket) = before.open {
@@ -346,7 +360,7 @@ impl Subscription {
                 let is_old = millis_of(&resource.metadata.changed)
                     .is_some_and(|changed| changed < self.started);
                 let is_history = self.template.is_some() && ticket.closed && is_old;
-                if !api::is_visible(&portal.mirror, &ticket, own) || is_history {
+                if !api::is_visible(portal.mirror(&self.caller), &ticket, own) || is_history {
                     return Ok(None);
                 }
                 api::add_messages(portal, &self.caller, resource.kind, &mut ticket, |_| true)

@@ -24,6 +24,7 @@ use verbund_model::document::Strict;
 use verbund_model::resource::{Network, UserRole};
 use verbund_model::view::Kind;
 use verbund_model::{CatalogueName, OrgName};
+use verbund_operations::cache::mirror::Mirror;
 use verbund_operations::documents::document;
 use verbund_operations::services::catalogue;
 use verbund_texts::{listed, t};
@@ -145,6 +146,11 @@ impl Call {
         self.network != Network::Internet || offer.promises.networks.contains(&Network::Internet)
     }
 
+    /// Returns the copy of the state for this request's client.
+    pub fn mirror(&self) -> &Mirror {
+        self.portal.mirror(&self.caller)
+    }
+
     /// Like [`Self::shows`], for a version of an entry. What is unknown is not shown to the
     /// internet.
     pub async fn shows_version(
@@ -153,14 +159,14 @@ impl Call {
         version: Option<&OfferVersion>,
     ) -> bool {
         self.network != Network::Internet
-            || catalogue::offer(&*self.portal.mirror, entry, version)
+            || catalogue::offer(self.mirror(), entry, version)
                 .await
                 .is_ok_and(|(_, offer)| self.shows(&offer))
     }
 
     /// Like [`Self::shows`], for what belongs to an order or a workload.
     pub async fn shows_order(&self, name: &OrderName) -> bool {
-        match self.portal.mirror.one_typed::<Order>(Kind::Order, name.as_str()) {
+        match self.mirror().one_typed::<Order>(Kind::Order, name.as_str()) {
             Some(order) => self.shows_version(&order.entry, Some(&order.version)).await,
             None => self.network != Network::Internet,
         }

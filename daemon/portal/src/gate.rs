@@ -25,6 +25,7 @@ use verbund_texts::t;
 
 use crate::config::{ClientConfig, PortalConfig};
 use crate::sign_in::SignIn;
+use crate::view::View;
 
 const PREFIX: &str = "sha256:";
 
@@ -52,6 +53,8 @@ pub struct Caller {
     pub client: Client,
     pub key: KeyId,
     pub sign_in: Option<SignIn>,
+    /// Unused in an open federation. [`crate::Portal::view`] returns the right one.
+    pub view: View,
     secrets: Vec<Hash>,
     rate: Rate,
 }
@@ -85,7 +88,8 @@ impl Caller {
         let (organisation, _) = until_answered(|| key::user(&client), waits).await?;
         let (key, rate) = (client.author().await?.id(), Rate::new(config.rate, Instant::now()));
         let (name, former_names) = (name.to_owned(), settings.former_names.clone());
-        Ok(Self { name, former_names, organisation, client, key, sign_in, secrets, rate })
+        let view = View::default();
+        Ok(Self { name, former_names, organisation, client, key, sign_in, view, secrets, rate })
     }
 
     /// Returns true if people sign in to this client with a browser.

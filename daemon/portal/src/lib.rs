@@ -20,6 +20,7 @@ mod listen;
 mod routing;
 mod sign_in;
 mod store;
+mod view;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -31,12 +32,7 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_model::view::Kind;
-use verbund_operations::cache::mirror::Mirror;
-use verbund_operations::services::catalogue::facts;
-use verbund_operations::workloads::alerts;
 use verbund_texts::t;
-use verbund_view::clean_text;
 
 pub use crate::config::PortalConfig;
 use crate::events::Subscription;
@@ -46,14 +42,14 @@ use crate::listen::Listener;
 use crate::sign_in::Pseudonyms;
 use crate::sign_in::browsers::Pages;
 use crate::store::Store;
+use crate::view::SharedView;
 
 struct Portal {
     /// The clients, by the name with which they log in.
     callers: BTreeMap<String, Arc<Caller>>,
     /// The names of all clients that this portal has ever had.
     known_clients: Vec<String>,
-    /// For pages, events, and what is only shown beside a resource. Every member may read all of it.
-    mirror: Arc<Mirror>,
+    shared: SharedView,
     /// `None` if no client is for people.
     pages: Option<Pages>,
     pseudonyms: Pseudonyms,
@@ -109,15 +105,12 @@ async fn serve(
 
     let known_clients = store.known_clients(callers.keys())?;
     let pseudonyms = Pseudonyms::new(&store.pseudonym_key()?);
-    let mirror = Arc::new(Mirror::default());
-    let pages = callers
-        .values()
-        .any(|caller| caller.is_for_people())
-        .then(|| Pages::new(&mirror, config.rate));
+    let pages =
+        callers.values().any(|caller| caller.is_for_people()).then(|| Pages::new(config.rate));
     let portal = Arc::new(Portal {
         callers,
         known_clients,
-        mirror,
+        shared: SharedView::default(),
         pages,
         pseudonyms,
         store,
@@ -134,7 +127,7 @@ async fn serve(
 
     // Without the mirror, answers would lack parts.
     let listening = async {
-        while !portal.mirror.is_known() {
+        while !portal.callers.values().all(|caller| portal.mirror(caller).is_known()) {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
         let urls: Vec<String> =
@@ -147,51 +140,17 @@ async fn serve(
             )
         );
     };
-    tokio::join!(portal.follow(), listening);
+    tokio::join!(portal.follow_federation(), listening);
     Ok(())
 }
 
 impl Portal {
-    async fn follow(&self) {
-        let clients: Vec<&Client> = self.callers.values().map(|caller| &caller.client).collect();
-        let own = [
-            Kind::CatalogueEntry,
-            Kind::Incident,
-            Kind::Change,
-            Kind::Key,
-            Kind::RoleBinding,
-            Kind::SealingKey,
-            Kind::OrganisationKey,
-        ];
-        // Pages read the history of an order, stored data and outages themselves. Older sites know no
-        // sign-ins.
-        let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
-        let has_alerts = self.subscriptions.iter().any(Subscription::has_alerts);
-        let is_needed = |kind: &Kind| match kind {
-            Kind::OrderEvent | Kind::StoredData | Kind::Outage => false,
-            Kind::SignIn => signs_in,
-            _ if has_alerts && alerts::KINDS.contains(kind) => true,
-            _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),
-        };
-        let kinds: Vec<Kind> = Kind::ALL.iter().copied().filter(is_needed).collect();
-
-        let changed = |change: Option<(Kind, String)>| {
-            let named = change.as_ref().map(|(kind, name)| (*kind, name.as_str()));
-            self.pages.iter().for_each(|pages| pages.host.note(named));
-            self.subscriptions.iter().for_each(|one| one.note(self, change.clone()))
-        };
-        let failed = |failure: &Failure| {
-            tracing::warn!(
-                error = clean_text(&failure.to_string()),
-                "cannot watch the federation; retrying"
-            );
-        };
-
+    async fn follow_federation(&self) {
+        let callers = || self.callers.values();
         tokio::join!(
-            self.mirror.keep_following(&clients, &kinds, changed, failed),
-            join_all(clients.iter().map(|client| client.follow_sites())),
-            join_all(self.callers.values().map(|caller| sign_in::follow_standing(caller))),
-            join_all(self.pages.iter().map(|pages| pages.host.follow(&clients))),
+            self.follow_views(),
+            join_all(callers().map(|caller| caller.client.follow_sites())),
+            join_all(callers().map(|caller| sign_in::follow_standing(caller))),
         );
     }
 }

@@ -72,8 +72,9 @@ pub async fn answer(
         logged_in();
         caller.0.check_rate()?;
         // Many answers come from the mirror. A portal names no sites.
-        let no_site = |_| Failure::new(t!("client-no-quorum")).of_kind(ProblemKind::NoQuorum);
-        caller.0.client.check_source().map_err(no_site)?;
+        if caller.0.client.check_source().is_err() || !portal.mirror(&caller.0).is_known() {
+            return Err(Failure::new(t!("client-no-quorum")).of_kind(ProblemKind::NoQuorum));
+        }
 
         let call = Call::read(Arc::clone(portal), caller, entrance.network, request, &id).await?;
         let mut request = Request::new(Body::empty());

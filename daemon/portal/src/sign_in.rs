@@ -93,7 +93,7 @@ fn lendable(portal: &Portal, caller: &Caller, grant: &Grant) -> Result<Grant, Fa
     let closed = || Failure::new(t!("sign-in-closed")).of_kind(ProblemKind::NotAuthorised);
     let is_refused =
         caller.sign_in.as_ref().is_some_and(|one| one.is_refused.load(Ordering::Relaxed));
-    grant.lendable(&portal.mirror, caller.key).filter(|_| !is_refused).ok_or_else(closed)
+    grant.lendable(portal.mirror(caller), caller.key).filter(|_| !is_refused).ok_or_else(closed)
 }
 
 /// Notes whether the sites accept a client's key. The mirror may never learn that it is revoked,
@@ -149,7 +149,7 @@ pub async fn prepare(portal: &Portal, caller: &Caller, urls: &[String]) {
         tracing::info!("{text}");
     }
 
-    if portal.mirror.version(Kind::SealingKey, &caller.key.to_string()).is_none() {
+    if portal.mirror(caller).version(Kind::SealingKey, &caller.key.to_string()).is_none() {
         let register =
             || async { caller.client.write_if(sealed::register(&caller.client).await?).await };
         if let Err(failure) = until_answered(register, warn).await {
@@ -166,22 +166,23 @@ pub async fn prepare(portal: &Portal, caller: &Caller, urls: &[String]) {
 
 /// Returns the commands that give a client's user what its rules need.
 fn missing(portal: &Portal, caller: &Caller, sign_in: &SignIn) -> Vec<String> {
-    let key = portal.mirror.one_typed::<RegisteredKey>(Kind::Key, &caller.key.to_string());
+    let key = portal.mirror(caller).one_typed::<RegisteredKey>(Kind::Key, &caller.key.to_string());
     let Some(KeyOwner::User { organisation, user }) = key.as_ref().map(|key| &key.owner) else {
         return Vec::new();
     };
 
     let mut roles: std::collections::BTreeSet<_> =
         sign_in.rules.iter().flat_map(|rule| rule.roles.clone()).collect();
-    let stored =
-        portal.mirror.one_typed::<OrganisationKey>(Kind::OrganisationKey, organisation.as_str());
+    let stored = portal
+        .mirror(caller)
+        .one_typed::<OrganisationKey>(Kind::OrganisationKey, organisation.as_str());
     let lacks_key = roles.iter().any(|role| *role != UserRole::Softwarebetreiber)
         && stored.is_none_or(|stored| !stored.holders.contains_key(&caller.key));
 
     roles.insert(UserRole::Portal);
     let lacking = roles.into_iter().map(UserRole::as_str).filter(|role| {
         let name = format!("{organisation}.{user}.{role}");
-        portal.mirror.one_typed::<RoleBinding>(Kind::RoleBinding, &name).is_none()
+        portal.mirror(caller).one_typed::<RoleBinding>(Kind::RoleBinding, &name).is_none()
     });
     let commands =
         lacking.map(|role| format!("verbund create role {user} {role} --org {organisation}"));

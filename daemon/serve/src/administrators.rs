@@ -2,7 +2,7 @@
 
 use verbund_api::status::Notice;
 use verbund_identity::key_id;
-use verbund_machine::{Held, State};
+use verbund_machine::{Held, Reader, State};
 use verbund_model::resource::{Action, Millis, Proposal, UserRole};
 use verbund_model::{OrgName, SiteName};
 use verbund_texts::t;
@@ -21,16 +21,25 @@ pub struct AdministratorNotices {
     pub warnings: Vec<Notice>,
 }
 
-/// Returns the notices that a node of `site` shows at `now`.
-pub fn notices(state: &State, site: &SiteName, now: Millis) -> AdministratorNotices {
+/// Returns the notices that a node of `site` shows to a reader at `now`.
+pub fn notices(
+    state: &State,
+    reader: &Reader,
+    site: &SiteName,
+    now: Millis,
+) -> AdministratorNotices {
     let own = state.site(site).map(|site| &site.value.organisation);
     let mut notices = AdministratorNotices::default();
-    for (organisation, notice) in state.proposals().filter_map(|held| appointed(state, held, now)) {
+
+    let appointed = state.proposals().filter_map(|held| appointed(state, held, now));
+    for (organisation, notice) in appointed.filter(|(of, _)| reader.knows_users_of(of)) {
         // Only the organisation itself knows whether the appointment is legitimate.
         let list =
             if own == Some(organisation) { &mut notices.warnings } else { &mut notices.notes };
         list.push(notice);
     }
+
+    let own = own.filter(|own| reader.knows_users_of(own));
     notices.notes.extend(own.and_then(|own| alone(state, own)));
     notices
 }
@@ -109,7 +118,7 @@ mod tests {
     #[test]
     fn sole_administrator_is_noted() {
         let state = &World::shared().state;
-        let found = notices(state, &"nord".parse().unwrap(), state.time());
+        let found = notices(state, &Reader::Everything, &"nord".parse().unwrap(), state.time());
         assert!(
             found.warnings.is_empty() && names(&found.notes) == ["administrator-alone"],
             "{found:?}"
@@ -124,14 +133,14 @@ mod tests {
     #[test]
     fn own_organisation_is_warned_of_an_appointed_administrator() {
         let state = appointed();
-        let found = notices(&state, &"nord".parse().unwrap(), state.time());
+        let found = notices(&state, &Reader::Everything, &"nord".parse().unwrap(), state.time());
         assert!(
             found.notes.is_empty() && names(&found.warnings) == ["administrator-appointed"],
             "{found:?}"
         );
         assert!(found.warnings[0].message.en.contains("verbund delete key"), "{found:?}");
         assert_eq!(
-            notices(&state, &"nord".parse().unwrap(), state.time() + RECENT),
+            notices(&state, &Reader::Everything, &"nord".parse().unwrap(), state.time() + RECENT),
             AdministratorNotices::default()
         );
     }
@@ -139,7 +148,8 @@ mod tests {
     #[test]
     fn other_organisations_get_a_note() {
         let state = appointed();
-        let found = notices(&state, &"anderswo".parse().unwrap(), state.time());
+        let found =
+            notices(&state, &Reader::Everything, &"anderswo".parse().unwrap(), state.time());
         assert!(
             found.warnings.is_empty() && names(&found.notes) == ["administrator-appointed"],
             "{found:?}"

@@ -22,7 +22,7 @@ use verbund_model::{Hash, NodeId};
 use verbund_node::NodeHandle;
 
 use crate::peer_query::{PeerQuery, reachable};
-use crate::retention::{drop_expired_gaps, limit};
+use crate::retention::{self, drop_expired_gaps, limit};
 use crate::start::waiting;
 pub use chain::Chain;
 use chain::{Hashes, follow};
@@ -45,7 +45,9 @@ pub async fn run(
         loop {
             if chain.start.gaps().is_empty() {
                 guesses.clear();
-            } else if node.is_disk_low() && keep_days.is_some_and(|days| give_up(&node, days)) {
+            } else if node.is_disk_low()
+                && retention::days(&node, keep_days).is_some_and(|days| give_up(&node, days))
+            {
                 begin_here(&node, "the disk is too small for the expired records").await;
             } else {
                 fill(&node, &chain, &mut guesses).await;

@@ -287,14 +287,8 @@ fn spawn_services(
     let clocks = started.clocks.clone();
     tasks.spawn(clocks::run(started.node.clone(), start::dialer(config)?, clocks, stop.clone()));
     tasks.spawn(backfill::run(started.node.clone(), chain, config.archive_days, stop.clone()));
-    if let Some(days) = config.archive_days {
-        tasks.spawn(retention::run(
-            started.node.clone(),
-            started.genesis.clone(),
-            days,
-            stop.clone(),
-        ));
-    }
+    let genesis = started.genesis.clone();
+    tasks.spawn(retention::run(started.node.clone(), genesis, config.archive_days, stop.clone()));
 
     if let Some((settings, delivery)) = config.syslog.clone().zip(started.delivery.clone()) {
         let sink = syslog::Sink {

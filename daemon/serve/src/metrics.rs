@@ -65,7 +65,7 @@ pub fn router(port: Arc<Port>, started: &Started, config: &Config, requests: Req
 }
 
 async fn metrics(State(sources): State<Sources>) -> impl IntoResponse {
-    let status = sources.port.status().await;
+    let status = sources.port.status(&verbund_machine::Reader::Everything).await;
     // Rendering reads from the disk.
     ([(CONTENT_TYPE, prometheus::TYPE)], waiting(|| render(&sources, &status)))
 }

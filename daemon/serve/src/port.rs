@@ -9,10 +9,10 @@ use futures::stream::{self, BoxStream};
 use time::OffsetDateTime;
 use verbund_api::Status;
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, Detail, DirectiveView, ExportRange,
-    Federation, Formats, IssueError, IssuedCertificate, LogEndView, NoAnswer, ReadError,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
+    Formats, IssueError, IssuedCertificate, LogEndView, NoAnswer, ReadError, Reader,
     SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError,
-    WatchInterrupted, WatchItem, WatchResult,
+    WatchInterrupted, WatchItem, WatchResult, Watched,
 };
 use verbund_api::wire::{ReportAnswer, ReportQuery};
 use verbund_config::Config;
@@ -21,7 +21,6 @@ use verbund_identity::{AskedBy, SignatureVerifier, SpiffeId, Subject};
 use verbund_keys::{AwsVerifier, LeafRequest, ProvenKey, SiteKeys};
 use verbund_machine::State;
 use verbund_model::resource::Millis;
-use verbund_model::view::Kind;
 use verbund_model::{KeyId, Refusal, SiteName};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
 
@@ -110,22 +109,18 @@ impl Federation for Port {
         }
     }
 
-    async fn status(&self) -> Status {
-        status::status(&self.node, &self.about).await
+    async fn status(&self, reader: &Reader) -> Status {
+        status::status(&self.node, &self.about, reader).await
     }
 
-    async fn watch(
-        &self,
-        from: u64,
-        kinds: &[Kind],
-        detail: Detail,
-    ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
-        let watch = self.node.watch(from.saturating_sub(1));
+    async fn watch(&self, watched: Watched) -> Result<BoxStream<'static, WatchResult>, WatchError> {
+        let watch = self.node.watch(watched.from.saturating_sub(1));
         let watch = watch.map_err(|gone| WatchError::Gone { oldest: gone.oldest + 1 })?;
-        let kinds = kinds.to_vec();
+
+        let (node, watched) = (self.node.clone(), Arc::new(watched));
         let batches = stream::unfold(Some(watch), move |watch| {
-            let kinds = kinds.clone();
-            async move { next_batch(watch?, &kinds, detail).await }
+            let (node, watched) = (node.clone(), Arc::clone(&watched));
+            async move { Some(next_batch(&node, watch?, &watched).await) }
         });
         Ok(batches.flat_map(stream::iter).boxed())
     }
@@ -264,6 +259,9 @@ impl Port {
                 let free = self.node.status().free_bytes;
                 SubmitError::LowDisk { free, low_water: self.about.low_water }
             }
+            Node::OverBudget { organisation, daily_bytes } => {
+                SubmitError::OverBudget { organisation, daily_bytes }
+            }
             Node::WritesStopped { node } => {
                 SubmitError::WritesStopped { alarm: status::stopping_alarm(&self.node, node) }
             }
@@ -274,24 +272,20 @@ impl Port {
 
 type Batch = (Vec<WatchResult>, Option<verbund_node::Watch>);
 
-/// Returns the next changes of `kinds`, then the position of the watch. An error ends the stream.
-async fn next_batch(
-    mut watch: verbund_node::Watch,
-    kinds: &[Kind],
-    detail: Detail,
-) -> Option<Batch> {
-    match watch.next().await {
-        None => Some((vec![Err(WatchInterrupted::Stopping)], None)),
-        Some(Err(_)) => Some((vec![Err(WatchInterrupted::Lagged)], None)),
-        Some(Ok(events)) => {
-            let wanted = events
-                .iter()
-                .filter(|event| kinds.is_empty() || kinds.contains(&event.object.kind()));
-            let mut items: Vec<WatchResult> = wanted
-                .map(|event| Ok(WatchItem::Event(Box::new(event.render_with(detail)))))
-                .collect();
+/// Returns the next changes, then the position of the watch. An error ends the stream.
+async fn next_batch(node: &NodeHandle, mut watch: verbund_node::Watch, watched: &Watched) -> Batch {
+    let items = match watch.next().await {
+        None => Err(WatchInterrupted::Stopping),
+        Some(Err(_)) => Err(WatchInterrupted::Lagged),
+        // The node publishes a state before its events.
+        Some(Ok(events)) => watched.items(&node.read_stale().0, events.iter().map(Arc::as_ref)),
+    };
+
+    match items {
+        Ok(mut items) => {
             items.push(Ok(WatchItem::Progress(watch.position())));
-            Some((items, Some(watch)))
+            (items, Some(watch))
         }
+        Err(interrupted) => (vec![Err(interrupted)], None),
     }
 }

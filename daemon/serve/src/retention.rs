@@ -1,4 +1,4 @@
-//! Deletes old records from the audit archive, if an operator wants that.
+//! Deletes old records from the audit archive, if the operator or the coordinators want that.
 //!
 //! Before old records are deleted, they are replayed up to a checkpoint. The result must have the
 //! head that a majority of sites signed there. So only proven records are deleted, and the archive
@@ -24,30 +24,45 @@ const DAY: Millis = 24 * 3600 * 1000;
 /// closed.
 const BATCH: u64 = 1024;
 
-/// Deletes audit records that are older than `days`, until the daemon stops.
-pub async fn run(node: NodeHandle, genesis: Vec<u8>, days: u64, mut stop: watch::Receiver<bool>) {
+/// Deletes expired audit records, until the daemon stops. `own_days` is the site's setting.
+pub async fn run(
+    node: NodeHandle,
+    genesis: Vec<u8>,
+    own_days: Option<u64>,
+    mut stop: watch::Receiver<bool>,
+) {
     loop {
-        let (archive, start, genesis) =
-            (node.archive(), node.archive_start().clone(), genesis.clone());
-        let before = limit(&node, days);
-        match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await
-        {
-            Ok(Ok(None)) => {}
-            Ok(Ok(Some(index))) => {
-                tracing::info!(index, days, "removed old audit records up to this index")
-            }
-            Ok(Err(error)) => {
-                tracing::error!(%error, "cannot remove old audit records; retrying in an hour")
-            }
-            Err(error) => {
-                tracing::error!(%error, "removing old audit records panicked; retrying in an hour")
-            }
+        if let Some(days) = days(&node, own_days) {
+            delete_expired(&node, genesis.clone(), days).await;
         }
         tokio::select! {
             () = tokio::time::sleep(POLL_INTERVAL) => {}
             _ = stop.wait_for(|stop| *stop) => return,
         }
     }
+}
+
+async fn delete_expired(node: &NodeHandle, genesis: Vec<u8>, days: u64) {
+    let (archive, start, before) =
+        (node.archive(), node.archive_start().clone(), limit(node, days));
+    match tokio::task::spawn_blocking(move || forget(&archive, &start, &genesis, before)).await {
+        Ok(Ok(None)) => {}
+        Ok(Ok(Some(index))) => {
+            tracing::info!(index, days, "removed old audit records up to this index")
+        }
+        Ok(Err(error)) => {
+            tracing::error!(%error, "cannot remove old audit records; retrying in an hour")
+        }
+        Err(error) => {
+            tracing::error!(%error, "removing old audit records panicked; retrying in an hour")
+        }
+    }
+}
+
+/// Returns the days for which records are kept: the site's setting, or that of the federation if it
+/// is shorter. `None` means permanently.
+pub fn days(node: &NodeHandle, own_days: Option<u64>) -> Option<u64> {
+    own_days.into_iter().chain(node.read_stale().0.keep_days()).min()
 }
 
 /// Returns the time before which records have expired.

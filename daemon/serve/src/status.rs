@@ -14,7 +14,7 @@ use verbund_api::status::{
 };
 use verbund_identity::{Subject, TrustDomain};
 use verbund_keys::SiteKeys;
-use verbund_machine::{State, VoterWarning};
+use verbund_machine::{Reader, State, VoterWarning};
 use verbund_model::resource::{Millis, Schutzbedarf};
 use verbund_model::{NodeId, SiteName};
 use verbund_node::{Alarm, Clock as _, NodeHandle, RaisedAlarm, SystemClock};
@@ -61,7 +61,8 @@ const JUST_ADMITTED: Millis = 60_000;
 /// A leader that did not answer for this long no longer counts. An election takes less time.
 const FRESH: Duration = Duration::from_secs(5);
 
-pub async fn status(node: &NodeHandle, about: &About) -> Status {
+/// Returns the status. Its notices name only workloads and users that the reader sees.
+pub async fn status(node: &NodeHandle, about: &About, reader: &Reader) -> Status {
     let now = SystemClock.now();
     let of_time = stalls::of_time(node, now).await;
     let returning = node.returning().await;
@@ -81,7 +82,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
 
     let (mut notes, of_voters) = voters(&state, &seen, now);
     let of_coordinators = coordinators::notices(&state, now);
-    let of_administrators = administrators::notices(&state, &about.site, now);
+    let of_administrators = administrators::notices(&state, reader, &about.site, now);
     let protection = state.clusters().map(|cluster| cluster.value.spec.schutzbedarf).max();
     let protection = protection.unwrap_or(Schutzbedarf::Normal);
     notes.extend(of_coordinators.notes);
@@ -89,7 +90,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     notes.extend(excluded::recent(node, now));
     notes.extend(absences::notes(&state, now));
     notes.extend(seen.ended_copies.iter().filter_map(ended_copy));
-    let of_volumes = about.volumes.notices(&state);
+    let of_volumes = about.volumes.notices(&state, reader);
     notes.extend(of_volumes.notes);
 
     Status {
@@ -155,7 +156,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(given_up.iter().map(|(site, since)| removed(seen.node, site, *since)))
             .chain(seen.alarms.iter().map(|raised| with_place(raised, &seen, about)))
             .chain(seen.peers.iter().filter_map(disk_of_another))
-            .chain(leases::alarms(&state, &node.unheld_leases(), fresh, now))
+            .chain(leases::alarms(&state, reader, &node.unheld_leases(), fresh, now))
             .chain(of_time)
             .chain(stalls::of_wait(node, &state, &seen, &connected, now))
             .chain(of_coordinators.alarms)

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 
 use verbund_agent_core::claims::{self, databases};
 use verbund_api::status::Notice;
-use verbund_machine::State;
+use verbund_machine::{Reader, State};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Millis;
 use verbund_texts::t;
@@ -37,8 +37,8 @@ pub struct VolumeNotices {
 }
 
 impl Volumes {
-    /// Returns the notices for a state.
-    pub fn notices(&self, state: &State) -> VolumeNotices {
+    /// Returns the notices about the workloads that a reader runs.
+    pub fn notices(&self, state: &State, reader: &Reader) -> VolumeNotices {
         // After a panic while the lock was held, the stored results are still valid.
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let before = std::mem::take(&mut *known);
@@ -54,6 +54,9 @@ impl Volumes {
                 },
             };
             known.insert(workload.name.clone(), (held.version, found));
+            if !reader.runs(&workload.organisation, &workload.name) {
+                continue;
+            }
 
             let automatic = workload.spec.failover.is_automatic()
                 && state.inventory().local_claims(&workload.name).is_none();

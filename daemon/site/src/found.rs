@@ -15,7 +15,9 @@ use verbund_identity::{Genesis, TrustDomain};
 use verbund_join::enrolment::Enrolment;
 use verbund_join::protocol::Member;
 use verbund_keys::{Anchor, Publication, SiteKeys, TokenUri};
-use verbund_model::resource::{Address, CoordinatorSet, Der, Land, OrgRole, TimingsProfile};
+use verbund_model::resource::{
+    Access, Address, CoordinatorSet, Der, Land, OrgRole, TimingsProfile,
+};
 use verbund_model::{Document, FederationId, Hash, NodeId, PublicKey, SiteName};
 use verbund_operations::members::organisation::ADMINISTRATOR;
 use verbund_texts::t;
@@ -190,7 +192,6 @@ impl Founding {
                 Some(administrator) => administrator,
                 None => ADMINISTRATOR.parse()?,
             };
-        let empty = || Document::from_value(&json!({})).ok_or_else(|| Failure::internal("{}"));
 
         Ok(Self {
             name,
@@ -206,7 +207,10 @@ impl Founding {
             land,
             addresses,
             data_dir,
-            policy: said.policy.or(file.policy).map_or_else(empty, Ok)?,
+            policy: first_policy(
+                said.policy.or(file.policy),
+                said.need_to_know || file.need_to_know,
+            )?,
             timings: said.timings.or(file.timings).unwrap_or(TimingsProfile::Standard),
             options,
             config,
@@ -396,4 +400,18 @@ fn enrolment(genesis: &Genesis, federation: FederationId) -> Enrolment {
         index: 0,
         members: vec![member],
     }
+}
+
+/// Returns the document of the policy `federation`. Fails if it has an invalid setting.
+fn first_policy(given: Option<Document>, need_to_know: bool) -> Result<Document, Failure> {
+    let mut policy = given.map_or_else(|| json!({}), |given| given.to_value());
+    if need_to_know {
+        let before = std::mem::replace(&mut policy[Access::KEY], json!(Access::NeedToKnow));
+        if !before.is_null() && before != policy[Access::KEY] {
+            return Err(Failure::usage(t!("found-access-differs")));
+        }
+    }
+
+    let policy = Document::from_value(&policy).ok_or_else(|| Failure::internal("policy"))?;
+    verbund_operations::members::access::settings(&policy).map(|_| policy)
 }

@@ -42,6 +42,7 @@ macro_rules! files {
 }
 
 files!(
+    "access.ftl",
     "alarm.ftl",
     "alerts.ftl",
     "apply.ftl",

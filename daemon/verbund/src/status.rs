@@ -6,6 +6,7 @@ pub mod ui;
 
 use clap::Args;
 use serde::Serialize;
+use verbund_api::share::Share;
 use verbund_api::{Status, size};
 use verbund_client::Client;
 use verbund_client::exit::Exit;
@@ -95,8 +96,9 @@ async fn show(
     let mut issues = with_own(client, status, judge(status, &elsewhere, placings));
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
 
-    app.output.value(&Everywhere { status, elsewhere, stored: &stored }, || {
-        screen(status, &issues, &waiting, &stored, app.output.paint())
+    let share = client.share().map(Share::as_str);
+    app.output.value(&Everywhere { status, share, elsewhere, stored: &stored }, || {
+        screen((status, client.share()), &issues, &waiting, &stored, app.output.paint())
     })?;
     Ok(verdict(&issues))
 }
@@ -106,6 +108,9 @@ async fn show(
 struct Everywhere<'a> {
     #[serde(flatten)]
     status: &'a Status,
+    /// Missing in an open federation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    share: Option<&'static str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     elsewhere: Vec<Elsewhere>,
     #[serde(flatten)]
@@ -113,7 +118,7 @@ struct Everywhere<'a> {
 }
 
 fn screen(
-    status: &Status,
+    (status, share): (&Status, Option<Share>),
     issues: &[StatusIssue],
     waiting: &Waiting,
     stored: &Stored,
@@ -156,7 +161,7 @@ fn screen(
 
     text += &kept_data(stored, status.now, paint);
     text += "\n";
-    text += &facts(status).render();
+    text += &facts(status, share).render();
     text += "\n";
     text += &nodes(status).painted(paint);
 
@@ -221,13 +226,24 @@ fn orders(waiting: &Waiting) -> Table {
     table
 }
 
-fn facts(status: &Status) -> Table {
+fn facts(status: &Status, share: Option<Share>) -> Table {
     let mut table = Table::plain();
     let federation = &status.federation;
     table.row(vec![
         t!("status-federation"),
         format!("{} ({})", federation.name, federation.id.0.short()),
     ]);
+    let access = match share {
+        None => t!("access-open"),
+        Some(Share::All) => t!("access-all"),
+        Some(Share::Organisation) => t!("access-organisation"),
+        Some(Share::Lent) => t!("access-lent"),
+        Some(Share::Itself) => t!("access-itself"),
+    };
+    // A node without a state does not know the policy.
+    if status.applied > 0 && !is_excluded(status) {
+        table.row(vec![t!("status-access"), access]);
+    }
 
     let quorum = &status.quorum;
     let (reachable, voters, spare) = (quorum.reachable, quorum.voters, quorum.spare);
@@ -337,7 +353,7 @@ mod tests {
         let (sites, exceptions) = (vec![waits("ost")], vec![waits("near")]);
         let waiting = Waiting { sites, proposals, exceptions, ..Waiting::default() };
 
-        let text = screen(&status, &[], &waiting, &Stored::default(), Paint::new(false));
+        let text = screen((&status, None), &[], &waiting, &Stored::default(), Paint::new(false));
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[0], "Everything is all right.");
 
@@ -389,7 +405,13 @@ mod tests {
             message,
         });
         assert_eq!(judged(&status), Exit::Ok);
-        let text = screen(&status, &[], &Waiting::default(), &Stored::default(), Paint::new(false));
+        let text = screen(
+            (&status, None),
+            &[],
+            &Waiting::default(),
+            &Stored::default(),
+            Paint::new(false),
+        );
         assert!(text.lines().nth(1).unwrap().contains("four organisations"), "{text}");
     }
 
@@ -419,8 +441,13 @@ mod tests {
             "no node can be replaced without a quorum: {told:?}"
         );
 
-        let text =
-            screen(&status, &told, &Waiting::default(), &Stored::default(), Paint::new(false));
+        let text = screen(
+            (&status, None),
+            &told,
+            &Waiting::default(),
+            &Stored::default(),
+            Paint::new(false),
+        );
         assert!(
             text.contains(&t!(
                 "status-quorum-lost",
@@ -455,8 +482,13 @@ mod tests {
         let mut excluded = status.clone();
         excluded.sites[1].standing = verbund_model::resource::Standing::Excluded;
         assert_eq!(judged(&excluded), Exit::Ok);
-        let text =
-            screen(&excluded, &[], &Waiting::default(), &Stored::default(), Paint::new(false));
+        let text = screen(
+            (&excluded, None),
+            &[],
+            &Waiting::default(),
+            &Stored::default(),
+            Paint::new(false),
+        );
         let row = text.lines().find(|line| line.starts_with("sued ")).unwrap();
         assert!(row.contains(&t!("standing-excluded")), "{text}");
 

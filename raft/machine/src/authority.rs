@@ -31,6 +31,7 @@ use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, Wor
 
 use crate::format::{COORDINATORS_DELETE_ENTRIES, ORDERS, SIGN_INS};
 use crate::object::label;
+use crate::reader::Reader;
 use crate::state::State;
 use crate::{sign_in, written};
 
@@ -424,7 +425,22 @@ pub(crate) fn may(
 
     let lent = state.sign_in(key).map(|held| sign_in::author(&held.value));
     let author = lent.unwrap_or_else(|| author(key, owner));
-    Err(Refusal::NotAuthorised { author, needed: needed.to_phrase() })
+    Err(Refusal::NotAuthorised { author, needed: words_for(state, needed, key, owner) })
+}
+
+/// Describes the needed author. Names another organisation only to those who may know its resources.
+fn words_for(state: &State, needed: Needed<'_>, key: &KeyId, owner: &KeyOwner) -> Phrase {
+    let (Needed::Role(role, Scope::Organisation(wanted))
+    | Needed::EitherRole([role, _], Scope::Organisation(wanted))) = needed
+    else {
+        return needed.to_phrase();
+    };
+
+    let is_own = matches!(owner, KeyOwner::User { organisation, .. } if organisation == wanted);
+    if is_own || state.reader(key) == Reader::Everything {
+        return needed.to_phrase();
+    }
+    phrase::user_with_role_at_owner(role)
 }
 
 /// Returns true if a role in `organisation`, limited to `sites` (empty: no limit), covers the

@@ -16,6 +16,7 @@ mod data_form;
 mod database_check;
 mod directive;
 mod draft;
+mod erasure;
 mod evidence;
 mod exception;
 mod exclusion;

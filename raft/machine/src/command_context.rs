@@ -76,6 +76,9 @@ impl CommandContext<'_> {
         self.false_cause |= may.is_err() && matches!(author.owner, KeyOwner::Node { .. });
         may?;
         precondition::check(self.state, statement.precondition, &statement.command)?;
+        self.state.check_budget(&author.owner, &statement.command)?;
+
+        let access = self.state.access();
         let accepted = self.run(&statement.command)?;
         self.note_life();
         self.settle_data_copies();
@@ -84,6 +87,7 @@ impl CommandContext<'_> {
         self.settle_last_places();
         self.settle_incidents();
         self.settle_meters();
+        self.note_shares(access);
         Ok(accepted)
     }
 

@@ -30,7 +30,7 @@ use crate::state::State;
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 /// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back; workloads have `hold`; changes cover releases; a new session ends the oldest |
-/// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes; directives set the time, replace expired roots and waive the wait for sites; a new anchor does not wait for lost sites; workloads have higher limits and `data.configMaps`, and kinds may have any name that Kubernetes allows; outages are recorded; workloads have `data.snapshots`, and the last pass of a move has at least two minutes |
+/// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes; directives set the time, replace expired roots and waive the wait for sites; a new anchor does not wait for lost sites; workloads have higher limits and `data.configMaps`, and kinds may have any name that Kubernetes allows; outages are recorded; workloads have `data.snapshots`, and the last pass of a move has at least two minutes; the policy `federation` restricts reads, and sets budgets and retention |
 pub const FORMAT: u32 = 8;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
@@ -233,7 +233,13 @@ impl State {
     /// Returns who may read what.
     #[must_use]
     pub fn access(&self) -> Access {
-        if self.format() >= NEED_TO_KNOW { self.index.access } else { Access::Open }
+        if self.format() >= NEED_TO_KNOW { self.index.settings.access } else { Access::Open }
+    }
+
+    /// Returns the longest time for which a site may keep audit records, in days.
+    #[must_use]
+    pub fn keep_days(&self) -> Option<u64> {
+        self.index.settings.keep_days.filter(|_| self.format() >= NEED_TO_KNOW)
     }
 
     /// Returns the format that must be switched on before the command can be applied. Returns

@@ -3,29 +3,37 @@
 
 mod orders;
 
+use std::sync::Arc;
+
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Access, ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident,
-    KeyOwner, LicenceVeto, Millis, Organisation, Outage, Placement, Policy, RegisteredKey,
-    RoleBinding, SignIn, StoredData, UserRole, Verdict, Workload,
+    Action, ChangeTicket, Evidence, EvidenceSubject, Exception, ExceptionSubject, Incident,
+    KeyOwner, LicenceVeto, Millis, Organisation, Outage, Placement, Policy, Proposal,
+    RegisteredKey, RoleBinding, Settings, SignIn, StoredData, UserRole, Verdict, Workload,
 };
 use verbund_model::{
-    ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName,
-    SiteName, TicketName, UserId, WorkloadName,
+    ClusterName, EvidenceName, ExceptionName, FindingName, Hash, HostName, KeyId, OrgName,
+    SecretName, SiteName, TicketName, UserId, WorkloadName,
 };
 use verbund_planner::Inventory;
 
 pub(crate) use self::orders::Due;
 use self::orders::Orders;
+use crate::budgets::Usages;
 use crate::command::LastPlaces;
 use crate::object::Object;
+use crate::reader::ShareChanges;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Index {
     /// True if the log format has rules. Before that, `minimum` is a policy like any other.
     pub(crate) has_rules: bool,
-    /// The access that the policy `federation` sets, whatever the log format is.
-    pub(crate) access: Access,
+    /// The settings in the policy `federation`, whatever the log format is.
+    pub(crate) settings: Arc<Settings>,
+    pub(crate) share_changes: ShareChanges,
+    pub(crate) usages: Usages,
+    /// The organisations that open proposals would hand each workload over to.
+    pub(crate) takers: Sets<WorkloadName, (OrgName, Hash)>,
     pub(crate) live_keys: OrdMap<(OrgName, UserId), OrdSet<KeyId>>,
     pub(crate) administrators: OrdMap<OrgName, OrdSet<UserId>>,
     pub(crate) counts: OrdMap<OrgName, Counts>,
@@ -96,6 +104,10 @@ impl<K: Ord + Clone, V: Ord + Clone> Sets<K, V> {
         self.0.get(key).cloned().unwrap_or_default()
     }
 
+    pub(crate) fn members(&self, key: &K) -> impl Iterator<Item = &V> + use<'_, K, V> {
+        self.0.get(key).into_iter().flatten()
+    }
+
     pub(crate) fn count(&self, key: &K) -> u64 {
         self.0.get(key).map_or(0, |set| set.len() as u64)
     }
@@ -122,6 +134,7 @@ impl Index {
         } else {
             remove_from_inventory(&mut self.inventory, object);
         }
+        self.usages.enter(object, present);
 
         match object {
             Object::Organisation(held) => self.organisation(&held.value, present),
@@ -145,6 +158,7 @@ impl Index {
             Object::Change(held) => self.change(&held.value, present),
             Object::Incident(held) => self.incident(&held.value, present),
             Object::Policy(held) => self.policy(&held.value, present),
+            Object::Proposal(held) => self.proposal(&held.value, present),
             Object::Exception(held) => self.exception(&held.value, present),
             Object::Secret(held) => {
                 self.secrets.set(&held.value.workload, held.value.name.clone(), present)
@@ -171,6 +185,13 @@ impl Index {
     fn organisation(&mut self, organisation: &Organisation, present: bool) {
         if let Some(parent) = &organisation.parent {
             self.count(parent, present, |counts| &mut counts.sub_organisations);
+        }
+    }
+
+    fn proposal(&mut self, proposal: &Proposal, present: bool) {
+        if let Action::HandOverWorkload { workload, organisation } = &proposal.action {
+            let taker = (organisation.clone(), proposal.hash);
+            self.takers.set(workload, taker, present && !proposal.done);
         }
     }
 
@@ -297,7 +318,8 @@ impl Index {
 
     pub(crate) fn policy(&mut self, policy: &Policy, present: bool) {
         if policy.name.as_str() == Policy::FEDERATION {
-            self.access = if present { policy.access() } else { Access::Open };
+            let settings = present.then(|| Settings::read(&policy.document).0);
+            self.settings = Arc::new(settings.unwrap_or_default());
         }
         if self.has_rules && policy.name.as_str() == Policy::MINIMUM {
             self.inventory.set_minimum(if present { policy.demanded() } else { [].into() });

@@ -9,7 +9,7 @@ use verbund_model::resource::{ChangeTicket, Incident, Outage, SealedSecret, Stor
 use verbund_model::view::Kind;
 use verbund_model::{TicketName, WorkloadName};
 
-use crate::object::{Object, Stored};
+use crate::object::{self, Fits, Object, Stored};
 use crate::state::State;
 
 /// A part of a kind's resources. For a kind that a variant does not name, it means all of them.
@@ -25,16 +25,15 @@ pub enum Among {
 }
 
 impl State {
-    /// As [`State::objects`], for a part of the resources.
-    #[must_use]
-    pub fn objects_among(
+    /// As [`State::objects`], for those in a part of the resources that `fits` accepts.
+    pub(crate) fn objects_among(
         &self,
         kind: Kind,
-        among: &Among,
+        (among, fits): (&Among, Fits<'_>),
         after: Option<&str>,
         limit: usize,
     ) -> Vec<Object> {
-        let (index, page) = (&self.index, (after, limit));
+        let (index, page) = (&self.index, (after, limit, fits));
 
         match (kind, among) {
             (Kind::Change, Among::Open) => self.page::<ChangeTicket>(&index.open_changes, page),
@@ -45,7 +44,7 @@ impl State {
                 self.page::<Outage>(&keys.collect(), page)
             }
             (Kind::Change, Among::LatestClosed(count)) => {
-                self.page::<ChangeTicket>(&self.latest_closed(*count), page)
+                self.page::<ChangeTicket>(&self.latest_closed(*count, fits), page)
             }
             (Kind::Change, Among::Workload(name)) => {
                 self.page::<ChangeTicket>(&index.changes.of(name), page)
@@ -61,14 +60,20 @@ impl State {
                 let keys = index.stored_of.of(name).into_iter().map(|one| (name.clone(), one));
                 self.page::<StoredData>(&keys.collect(), page)
             }
-            _ => self.objects(kind, after, limit),
+            _ => object::page(&self.tables, kind, (after, limit, fits)),
         }
+    }
+
+    #[must_use]
+    pub fn has_open_incident(&self, workload: &WorkloadName) -> bool {
+        let mut all = self.index.incidents.members(workload);
+        all.any(|name| self.index.all_open_incidents.contains(name))
     }
 
     fn page<T: Stored>(
         &self,
         keys: &OrdSet<T::Key>,
-        (after, limit): (Option<&str>, usize),
+        (after, limit, fits): (Option<&str>, usize, Fits<'_>),
     ) -> Vec<Object> {
         let from = match after.map(T::Key::parse) {
             None => Bound::Unbounded,
@@ -78,12 +83,13 @@ impl State {
 
         let keys = keys.range::<_, T::Key>((from, Bound::Unbounded));
         let rows = keys.filter_map(|key| T::table(&self.tables).get(key));
-        rows.take(limit).map(|held| T::object(Arc::clone(held))).collect()
+        rows.map(|held| T::object(Arc::clone(held))).filter(fits).take(limit).collect()
     }
 
-    fn latest_closed(&self, count: usize) -> OrdSet<TicketName> {
+    fn latest_closed(&self, count: usize, fits: Fits<'_>) -> OrdSet<TicketName> {
         let closed =
             self.tables.changes.iter().map(|(_, held)| held).filter(|held| held.value.closed);
+        let closed = closed.filter(|held| fits(&Object::Change(Arc::clone(held))));
         let mut closed: Vec<_> = closed.map(|held| (held.created, &held.value.name)).collect();
         closed.sort_unstable();
         closed.into_iter().rev().take(count).map(|(_, name)| name.clone()).collect()

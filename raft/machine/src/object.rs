@@ -21,6 +21,9 @@ use crate::tables::Tables;
 /// A resource as the state stores it: shared, so that a clone is cheap.
 pub type Held<T> = Arc<Versioned<T>>;
 
+/// A filter for lists.
+pub(crate) type Fits<'a> = &'a dyn Fn(&Object) -> bool;
+
 /// A type whose values are the resources of one kind.
 pub(crate) trait Stored:
     Clone + PartialEq + Debug + Serialize + DeserializeOwned + JsonSchema
@@ -100,18 +103,18 @@ macro_rules! objects {
             found.filter(|object| object.name() == name)
         }
 
-        /// Returns up to `limit` resources of a kind, starting after the one named `after`.
-        pub(crate) fn page(tables: &Tables, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Object> {
-            fn page<T: Stored>(tables: &Tables, after: Option<&str>, limit: usize) -> Vec<Object> {
+        /// Returns up to `limit` resources of a kind that `fits` accepts, starting after the one named `after`.
+        pub(crate) fn page(tables: &Tables, kind: Kind, wanted: (Option<&str>, usize, Fits<'_>)) -> Vec<Object> {
+            fn page<T: Stored>(tables: &Tables, (after, limit, fits): (Option<&str>, usize, Fits<'_>)) -> Vec<Object> {
                 let from = match after.map(T::Key::parse) {
                     None => Bound::Unbounded,
                     Some(Some(key)) => Bound::Excluded(key),
                     Some(None) => return Vec::new(),
                 };
                 let rows = T::table(tables).range((from, Bound::Unbounded));
-                rows.take(limit).map(|(_, held)| T::object(Arc::clone(held))).collect()
+                rows.map(|(_, held)| T::object(Arc::clone(held))).filter(fits).take(limit).collect()
             }
-            match kind { $(Kind::$kind => page::<$value>(tables, after, limit),)* }
+            match kind { $(Kind::$kind => page::<$value>(tables, wanted),)* }
         }
 
         /// Returns the schemas of a kind. The generator keeps the schemas that they refer to.

@@ -1,6 +1,7 @@
 //! Answers questions about placements: dry runs, reasons, and the workloads of each cluster.
 //! Nothing here changes the state.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
@@ -12,6 +13,7 @@ use verbund_planner::{Inventory, Plan, Report, Request, SiteLoss, capacity, why}
 
 use crate::command::sound_plan;
 use crate::object::Held;
+use crate::reader::Reader;
 use crate::state::State;
 
 /// A plan that was not carried out.
@@ -104,6 +106,32 @@ impl State {
     pub fn capacity(&self, now: Millis) -> Vec<SiteLoss> {
         dry_ticket()
             .map_or_else(|_| Vec::new(), |change| capacity(&self.index.inventory, now, &change))
+    }
+
+    /// Like [`State::capacity`], but names and counts only the workloads that a reader sees.
+    #[must_use]
+    pub fn capacity_for(&self, reader: &Reader, now: Millis) -> Vec<SiteLoss> {
+        let mut all = self.capacity(now);
+        if *reader == Reader::Everything {
+            return all;
+        }
+
+        let is_seen = |name: &WorkloadName| self.sees_workload(reader, name);
+        for loss in &mut all {
+            loss.would_not_fit.retain(is_seen);
+            loss.without_standby.retain(is_seen);
+            loss.can_be_lost = loss.would_not_fit.is_empty();
+
+            let count = |role| {
+                let copies = self.clusters_of(&loss.site).flat_map(|one| self.desired(&one));
+                let seen =
+                    copies.filter(|(held, copy)| copy.role == role && is_seen(&held.value.name));
+                let names: BTreeSet<_> = seen.map(|(held, _)| held.value.name.clone()).collect();
+                u32::try_from(names.len()).unwrap_or(u32::MAX)
+            };
+            (loss.active, loss.standby) = (count(CopyRole::Active), count(CopyRole::Standby));
+        }
+        all
     }
 
     /// Returns the workloads with a copy on a cluster, each with that copy, by name. The cluster's

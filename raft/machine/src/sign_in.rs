@@ -46,6 +46,12 @@ impl State {
         Some(Cow::Owned(RegisteredKey { id: *id, key: key.clone(), owner, revoked: !counts }))
     }
 
+    /// Returns the ids of the first registered key and of the first sign-in from `first` on.
+    pub fn keys_from(&self, first: &KeyId) -> impl Iterator<Item = KeyId> + use<> {
+        let key = self.tables.keys.range(first..).next().map(|(id, _)| *id);
+        key.into_iter().chain(self.tables.sign_ins.range(first..).next().map(|(id, _)| *id))
+    }
+
     /// Returns the key whose exclusion also ends this one: for a sign-in the portal's, otherwise the
     /// key itself.
     #[must_use]

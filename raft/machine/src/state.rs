@@ -171,7 +171,7 @@ impl State {
     /// As [`State::list`], with typed values.
     #[must_use]
     pub fn objects(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Object> {
-        object::page(&self.tables, kind, after, limit)
+        object::page(&self.tables, kind, (after, limit, &|_| true))
     }
 
     /// Returns the nodes that could vote: active ones at member sites, including suspended sites.

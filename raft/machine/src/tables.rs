@@ -215,7 +215,15 @@ impl Tables {
     pub(crate) fn index(&self) -> Index {
         let has_rules = self.single.get(&()).is_some_and(|single| single.format >= RULES);
         let mut index = Index { has_rules, ..Index::default() };
+        for (name, held) in self.organisations.iter() {
+            index.usages.note_parent(name, held.value.parent.as_ref());
+        }
         self.enter_resources(&mut index);
+
+        for (_, owner) in self.last_owners.iter().filter(|(name, _)| !self.workloads.contains(name))
+        {
+            index.usages.count_name(&owner.0, true);
+        }
         for (workload, places) in self.last_places.iter() {
             index.put_last_places(workload, places);
         }

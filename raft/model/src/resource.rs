@@ -98,7 +98,7 @@ pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Repl
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};
-pub use settings::Access;
+pub use settings::{Access, BadSetting, Budget, Settings};
 pub use sign_in::SignIn;
 pub use site::{Der, Node, NodeStanding, Site};
 pub use stored_data::{StoredData, StoredObject, Usage};

@@ -11,8 +11,8 @@ pub type FreeSpace = Arc<dyn Fn(&Path) -> io::Result<u64> + Send + Sync>;
 
 /// Watches the free space of one directory.
 ///
-/// All replicas fill up at the same time. So a node refuses client writes while
-/// [`DiskWatch::is_low`], but Raft can still write until [`DiskWatch::is_full`]. The disk stops
+/// All replicas fill up at the same time. So a node accepts only urgent writes while
+/// [`DiskWatch::is_low`], and Raft can still write until [`DiskWatch::is_full`]. The disk stops
 /// being low once there is an eighth more space than the mark, so that the node does not switch
 /// back and forth.
 pub struct DiskWatch {
@@ -70,7 +70,7 @@ impl DiskWatch {
             let dir = self.dir.display();
             if low {
                 tracing::warn!(%dir, free, low_water = self.low_water,
-                    "disk space low; refusing writes, free some space");
+                    "disk space low; accepting only urgent writes, free some space");
             } else {
                 tracing::info!(%dir, free, low_water = self.low_water, "enough disk space again; accepting writes");
             }

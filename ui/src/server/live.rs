@@ -459,6 +459,10 @@ impl Lists for Live {
         organisation_of(&*self.one(Kind::Key, &self.me.to_string())?)
     }
 
+    fn is_part(&self) -> bool {
+        self.client.sees_part()
+    }
+
     fn own_key(&self) -> Option<KeyId> {
         Some(self.me)
     }

@@ -50,7 +50,8 @@ pub fn schedule(seed: u64) -> Schedule {
         random.voter_restart(&nodes);
     }
 
-    Schedule { nodes, timings, delay, owners: seed, steps: random.steps }
+    let need_to_know = seed.is_multiple_of(2);
+    Schedule { nodes, timings, delay, owners: seed, need_to_know, steps: random.steps }
 }
 
 /// Returns the number of a site's nodes. Sites that join later have one.

@@ -35,7 +35,7 @@ impl World {
 
         let mut first =
             Machine::new(1, runtime.block_on(testbed.space("s1a"))?, &shim_library, &desk.cli)?;
-        let id = found_at(&desk, &mut first, schedule.timings)?;
+        let id = found_at(&desk, &mut first, schedule)?;
         let mut world = Self {
             runtime,
             desk,
@@ -100,8 +100,11 @@ impl World {
             at,
             &format!("create user writer --org {OWNER} --key {}", self.author.public_key()),
         )?;
-        desk.insist(OWNER, at, &format!("create role writer cloud-service-anbieter --org {OWNER}"))
-            .map(drop)
+        // The checks read everything with this key.
+        for role in ["cloud-service-anbieter", "auditor"] {
+            desk.insist(OWNER, at, &format!("create role writer {role} --org {OWNER}"))?;
+        }
+        Ok(())
     }
 
     /// Invites a site of a new organisation, approves it, and starts its first node.
@@ -266,14 +269,15 @@ impl World {
 }
 
 /// Founds the federation, and starts its first node. Returns its id.
-fn found_at(desk: &Desk, first: &mut Machine, timings: Profile) -> Result<String> {
+fn found_at(desk: &Desk, first: &mut Machine, schedule: &Schedule) -> Result<String> {
     let (coordinator, administrator) =
         (desk.new_key(COORDINATOR, KeyLabel::Coordinator)?, desk.new_key(OWNER, KeyLabel::User)?);
     let roles = "--role koordinierungsstelle --role plattformbetreiber --role softwarebetreiber";
-    let timings = if timings == Profile::Quick { "quick" } else { "standard" };
+    let timings = if schedule.timings == Profile::Quick { "quick" } else { "standard" };
+    let access = if schedule.need_to_know { " --need-to-know" } else { "" };
     desk.local(&format!(
         "found --name dvc --coordinator {coordinator} --threshold 1 --organisation {OWNER} {roles} --administrator admin \
-         --administrator-key {administrator} --land {} --config {} --timings {timings}",
+         --administrator-key {administrator} --land {} --config {} --timings {timings}{access}",
         LAENDER[0].0,
         first.config().display(),
     ))?;

@@ -33,7 +33,7 @@ const ASKING: usize = 38;
 async fn owner_and_customer_are_told_of_an_outage_and_an_exclusion() -> Result<()> {
     let is_standard = std::env::var("VERBUND_KIT_TIMINGS").is_ok_and(|name| name == "standard");
     let timings = if is_standard { "standard" } else { "quick" };
-    let mut federation = Federation::of(3, Settings { timings, ..Settings::default() }).await?;
+    let mut federation = Federation::of(3, Settings { timings, ..Settings::restricted() }).await?;
     federation.simulate_clusters().await?;
     furnish(&federation).await?;
     let monitoring = Monitoring::start(&federation)?;

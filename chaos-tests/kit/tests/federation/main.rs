@@ -18,6 +18,7 @@ mod joining;
 mod leaving;
 mod manual_program;
 mod missing_lease;
+mod need_to_know;
 mod order_changes;
 mod ordering;
 mod page_decisions;

@@ -134,7 +134,7 @@ async fn bad_input_is_explained_in_both_languages() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
 async fn order_is_delivered_billed_and_ended() -> Result<()> {
-    let mut federation = Federation::of(3, Settings::default()).await?;
+    let mut federation = Federation::of(3, Settings::restricted()).await?;
     federation.simulate_clusters().await?;
     let market = Market(&federation);
     market.open()?;

@@ -8,7 +8,7 @@ use verbund_kit::{Browser, Federation, Settings, Ui};
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
 async fn customer_and_provider_finish_an_order_on_their_pages() -> Result<()> {
-    let mut federation = Federation::of(1, Settings::default()).await?;
+    let mut federation = Federation::of(1, Settings::restricted()).await?;
     federation.simulate_clusters().await?;
     let market = Market(&federation);
     market.open()?;

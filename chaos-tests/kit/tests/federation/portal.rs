@@ -71,7 +71,7 @@ pub fn receiver(port: u16) -> Result<mpsc::Receiver<Message>> {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
 async fn programs_order_through_the_portal() -> Result<()> {
-    let mut federation = Federation::of(1, Settings::default()).await?;
+    let mut federation = Federation::of(1, Settings::restricted()).await?;
     federation.simulate_clusters().await?;
     let market = Market(&federation);
     market.open()?;

@@ -48,7 +48,7 @@ fn kfz(script: &str) -> Value {
 impl Team {
     /// The first site has no cluster, so it is never lost.
     async fn with_clusters(sites: usize) -> Result<Self> {
-        let mut federation = Federation::of(sites, Settings::default()).await?;
+        let mut federation = Federation::of(sites, Settings::restricted()).await?;
         for site in usize::from(sites > 1)..sites {
             let cli = federation.cli.clone();
             federation.add_cluster(site, &["--simulated"])?;
@@ -276,6 +276,10 @@ async fn job_releases_only_its_workloads_under_a_standard_change() -> Result<()>
     )?;
     let other = format!("apply {}", team.file(&[workload("melde", "start=1", "test")])?);
     job("4711")?.expect(&other, 1, "this one is for: kfz, kfz-test-*")?;
+    let too_wide = format!("plan {} --prune k*", team.file(&[kfz("start=2")])?);
+    if Settings::restricted().need_to_know {
+        job("4711")?.expect(&too_wide, 2, "does not see all workloads that match k*")?;
+    }
     job("4711")?.expect(
         &format!("apply {}", team.file(&[workload("kfz", "start=2", "test")])?),
         8,

@@ -47,7 +47,7 @@ fn update(visitor: &mut Visitor) -> Result<u16> {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
 async fn clerk_orders_under_a_pseudonym_and_sees_only_her_part() -> Result<()> {
-    let mut federation = Federation::of(1, Settings::default()).await?;
+    let mut federation = Federation::of(1, Settings::restricted()).await?;
     federation.simulate_clusters().await?;
     let market = Market(&federation);
     let (provider, portal) = open(&market, |_, _| {})?;

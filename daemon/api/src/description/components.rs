@@ -40,6 +40,11 @@ pub fn headers() -> Value {
             "description": "Maximum age of a stale answer in milliseconds. Missing in linearizable answers.",
             "schema": index,
         },
+        "Verbund-Share": {
+            "description": "The part of the state that the caller sees. Unless it is `all`, lists omit resources, and a \
+                missing resource may be hidden. Missing in a federation without `need-to-know`.",
+            "schema": {"type": "string", "enum": crate::share::Share::ALL.map(crate::share::Share::as_str)},
+        },
         "ETag": {
             "description": "The version of a resource in quotes, or the index of the state for a list.",
             "schema": {"type": "string", "pattern": "^\".*\"$"},

@@ -7,8 +7,13 @@ use super::{Description, schema};
 use crate::problem::{PROBLEM_TYPE, ProblemKind};
 
 /// Headers of every answer that is read from the state.
-pub const MARKS: [&str; 4] =
-    ["Verbund-Index", "Verbund-Directory", "Verbund-Consistency", "Verbund-Age-Ms"];
+pub const MARKS: [&str; 5] = [
+    "Verbund-Index",
+    "Verbund-Directory",
+    "Verbund-Consistency",
+    "Verbund-Age-Ms",
+    "Verbund-Share",
+];
 
 /// A builder for one operation. [`Operation::end`] adds it to the description.
 #[must_use]

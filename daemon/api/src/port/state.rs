@@ -6,13 +6,13 @@ use bytes::Bytes;
 use serde_json::value::{RawValue, to_raw_value};
 use verbund_identity::Directive;
 use verbund_identity::directive::SCHEMA;
-use verbund_machine::{Among, Detail, Impact, State};
+use verbund_machine::{Among, Detail, Impact, Reader, State};
 use verbund_model::phrase::{self, ToPhrase as _};
-use verbund_model::resource::{DirectiveAction, Millis, RegisteredKey};
+use verbund_model::resource::{Access, DirectiveAction, Millis, RegisteredKey};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{FederationId, Hash, KeyId, Phrase, Refusal};
+use verbund_model::{FederationId, Hash, KeyId, Phrase, Refusal, WorkloadName};
 
-use super::{Drawn, Question, ReadState, SessionInfo, WantedExclusion};
+use super::{Drawn, Needs, Question, ReadState, SessionInfo, WantedExclusion};
 
 /// Maximum number of users' keys in an order, which limits the size of the directive. The other
 /// keys are distrusted once the log records it.
@@ -23,18 +23,70 @@ pub struct StateReader<D> {
     state: Arc<State>,
     /// The time by which sign-ins end. The log's time stands still without a quorum.
     now: Millis,
-    distrusts_key: D,
+    distrusts_key: Arc<D>,
+    reader: Reader,
 }
 
 impl<D: Fn(&KeyId) -> bool> StateReader<D> {
     /// `distrusts_key` returns true if a directive has revoked a key, which takes effect before the
     /// log records it.
     pub fn new(state: Arc<State>, now: Millis, distrusts_key: D) -> Self {
-        Self { state, now, distrusts_key }
+        let reader = state.reader(&KeyId::default());
+        Self { state, now, distrusts_key: Arc::new(distrusts_key), reader }
+    }
+
+    fn check_question(&self, question: &Question) -> Result<(), Refusal> {
+        match question {
+            Question::Apply(workload) => {
+                self.state.check_runs(&self.reader, &workload.organisation, &workload.name)
+            }
+            Question::Move { workload, .. } | Question::Why(workload) => {
+                self.check_workload(workload)
+            }
+            Question::Capacity => Ok(()),
+            Question::Crypto(_) | Question::Exclude(..) => {
+                self.state.check_sees_everything(&self.reader)
+            }
+        }
+    }
+
+    /// Fails for a hidden workload as for a missing one.
+    fn check_workload(&self, name: &WorkloadName) -> Result<(), Refusal> {
+        if self.state.sees_workload(&self.reader, name) {
+            return Ok(());
+        }
+        self.state.check_lookup(&self.reader, Kind::Workload, name.as_str())?;
+        Err(Refusal::NotFound { what: resource(Kind::Workload, name) })
     }
 }
 
-impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
+impl<D: Fn(&KeyId) -> bool + Send + Sync + 'static> ReadState for StateReader<D> {
+    fn read_by(self: Arc<Self>, key: &KeyId) -> Arc<dyn ReadState> {
+        let (state, distrusts_key) = (Arc::clone(&self.state), Arc::clone(&self.distrusts_key));
+        Arc::new(Self { reader: state.reader(key), state, now: self.now, distrusts_key })
+    }
+
+    fn reader(&self) -> &Reader {
+        &self.reader
+    }
+
+    fn access(&self) -> Access {
+        self.state.access()
+    }
+
+    fn check(&self, needed: Needs<'_>) -> Result<(), Refusal> {
+        match needed {
+            Needs::Everything => self.state.check_sees_everything(&self.reader),
+            Needs::Workload(name) => self.check_workload(name),
+            Needs::Lookup(kind, name) => self.state.check_lookup(&self.reader, kind, name),
+            Needs::Key(key) => {
+                let sees = |kind| self.state.sees(&self.reader, kind, &key.to_string());
+                let is_seen = sees(Kind::Key) || sees(Kind::SignIn);
+                is_seen.then_some(()).ok_or(Refusal::UnknownKey { key: *key })
+            }
+        }
+    }
+
     fn federation(&self) -> FederationId {
         self.state.federation().value.id
     }
@@ -60,11 +112,7 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
     }
 
     fn get(&self, kind: Kind, name: &str) -> Option<Resource> {
-        self.state.get(kind, name)
-    }
-
-    fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource> {
-        self.state.list(kind, after, limit)
+        self.state.shown(&self.reader, &self.state.object(kind, name)?, Detail::Whole)
     }
 
     fn list_part(
@@ -74,15 +122,18 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
         after: Option<&str>,
         limit: usize,
     ) -> Vec<Resource> {
-        let objects = self.state.objects_among(kind, among, after, limit);
-        objects.iter().map(|object| object.render_with(detail)).collect()
+        self.state.list_for(&self.reader, (kind, among, detail), after, limit)
     }
 
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {
         let key = self.state.author_key(id, self.now)?.into_owned();
         let revoked =
-            key.revoked || [*id, self.state.lender_of(id)].iter().any(&self.distrusts_key);
+            key.revoked || [*id, self.state.lender_of(id)].iter().any(&*self.distrusts_key);
         Some(RegisteredKey { revoked, ..key })
+    }
+
+    fn keys_from(&self, first: &KeyId) -> Vec<KeyId> {
+        self.state.keys_from(first).collect()
     }
 
     fn session(&self, key: &KeyId) -> Option<SessionInfo> {
@@ -95,6 +146,8 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
     }
 
     fn ask(&self, question: &Question, now: Millis) -> Result<Box<RawValue>, Refusal> {
+        self.check_question(question)?;
+
         let now = now.max(self.state.time());
         let answer = match question {
             Question::Apply(workload) => to_raw_value(&self.state.plan_dry_run(workload, now)?),
@@ -112,7 +165,7 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
                 };
                 to_raw_value(&self.state.why(workload, now).ok_or_else(missing)?)
             }
-            Question::Capacity => to_raw_value(&self.state.capacity(now)),
+            Question::Capacity => to_raw_value(&self.state.capacity_for(&self.reader, now)),
             Question::Crypto(profile) => to_raw_value(&self.state.crypto_plan(profile)),
             Question::Exclude(wanted, after) => {
                 to_raw_value(&exclusion(&self.state, wanted, *after, now)?)

@@ -99,6 +99,8 @@ problems! {
     Clock, "clock", FORBIDDEN;
     CsrRefused, "csr-refused", UNPROCESSABLE_ENTITY;
     CaUnavailable, "ca-unavailable", SERVICE_UNAVAILABLE;
+    /// The author's organisation has used its daily budget.
+    OverBudget, "over-budget", TOO_MANY_REQUESTS;
     TooManyStreams, "too-many-streams", TOO_MANY_REQUESTS;
 
     // HTTP.

@@ -12,6 +12,7 @@ use verbund_texts::{lang, t};
 use super::{PHRASES, Problem, ProblemKind};
 use crate::language::{both, size};
 use crate::port::{AuditError, IssueError, ReadError, SubmitError, WatchError, WatchInterrupted};
+use crate::share::SHARE_CHANGED_FIELD;
 
 /// Seconds after which a caller should try again while the federation elects a leader or a node
 /// starts.
@@ -95,6 +96,13 @@ impl From<SubmitError> for Problem {
             SubmitError::LeaderLowDisk { node } => Self::with_detail(ProblemKind::LowDisk, || {
                 t!("problem-leader-low-disk", node = node.to_string())
             }),
+            SubmitError::OverBudget { organisation, daily_bytes } => {
+                Self::with_detail(ProblemKind::OverBudget, || {
+                    let (organisation, budget) = (organisation.as_str(), size(daily_bytes));
+                    t!("problem-over-budget", organisation = organisation, budget = budget)
+                })
+                .with("dailyBytes", daily_bytes)
+            }
             SubmitError::WritesStopped { alarm } => {
                 let detail = alarm.message.clone();
                 Self::new(ProblemKind::WritesStopped, detail).with("alarm", json!(alarm))
@@ -139,6 +147,10 @@ impl From<WatchInterrupted> for Problem {
         match error {
             WatchInterrupted::Lagged => {
                 Self::with_detail(ProblemKind::Lagged, || t!("problem-lagged"))
+            }
+            WatchInterrupted::ShareChanged => {
+                Self::with_detail(ProblemKind::Gone, || t!("problem-share-changed"))
+                    .with(SHARE_CHANGED_FIELD, true)
             }
             WatchInterrupted::Stopping => Self::stopping(),
         }

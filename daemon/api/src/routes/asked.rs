@@ -32,7 +32,7 @@ use crate::body::{bad_query, json, malformed_because, query, workload_name};
 use crate::caller::Caller;
 use crate::description::{Description, MARKS, Operation};
 use crate::language::preferred_language;
-use crate::port::{Consistency, CopyAnswer, Federation, NoAnswer, SignedQuestion};
+use crate::port::{Consistency, CopyAnswer, Federation, Needs, NoAnswer, SignedQuestion};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::{Service, reader_name};
 use crate::wire::{
@@ -507,6 +507,9 @@ async fn answer<F: Federation, T: Serialize>(
     // A stale read is enough: agents can answer without a quorum.
     let reading = service.read_for(caller, Consistency::Stale).await?;
     let marks = reading.headers();
+    if !question.is_about_new() {
+        reading.check(Needs::Workload(&workload))?;
+    }
     // Data outlives its workload. The daemon knows whether one of this name was deleted.
     if !question.is_about_new()
         && !question.is_about_remains()

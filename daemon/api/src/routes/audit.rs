@@ -16,7 +16,7 @@ use verbund_texts::t;
 use crate::body::{bad_query, query};
 use crate::caller::Caller;
 use crate::description::Description;
-use crate::port::{Consistency, ExportRange, Federation};
+use crate::port::{Consistency, ExportRange, Federation, Needs};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::{Service, reader_name};
 use crate::wire::AUDIT_TYPE;
@@ -92,7 +92,9 @@ pub async fn export<F: Federation>(
     }
 
     // A stale read is enough, so that a site without a quorum can still export its archive.
-    service.read_for(&caller, Consistency::Stale).await?;
+    let reading = service.read_for(&caller, Consistency::Stale).await?;
+    reading.check(Needs::Everything)?;
+
     let place = service.gate.stream(&caller)?;
     let export = service.federation.audit_export(ExportRange {
         from: asked.from,
@@ -102,6 +104,8 @@ pub async fn export<F: Federation>(
         short: asked.short,
     });
     let chunks = service.in_time(export).await.ok_or_else(Problem::timeout)??;
+    let ExportQuery { from, to, after, manifest: backup, short, .. } = asked;
+    tracing::info!(key = %reading.key, from, to, after, backup, short, "exporting the audit log");
 
     let guarded = futures::StreamExt::map(chunks, move |chunk| {
         let _held = &place;

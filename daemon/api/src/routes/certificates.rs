@@ -62,7 +62,7 @@ pub async fn issue<F: Federation>(
         reading = service.read(Consistency::Linearizable).await.unwrap_or(reading);
     }
 
-    let order = check(&*service.federation, &*reading.view.state, request)?;
+    let order = check(&*service.federation, reading.view.state, request)?;
     let issued = service
         .in_time(service.federation.issue_certificate(order))
         .await
@@ -73,7 +73,7 @@ pub async fn issue<F: Federation>(
 /// Checks that the request may have a certificate, and returns what to issue.
 fn check<F: Federation>(
     federation: &F,
-    state: &dyn ReadState,
+    state: Arc<dyn ReadState>,
     request: LoginRequest,
 ) -> Result<CertificateOrder, Problem> {
     if request.csr.len() > MAX_CSR {
@@ -102,7 +102,7 @@ fn check<F: Federation>(
         return Err(Refusal::NotAuthorised { author, needed }.into());
     };
 
-    let sign_in = state.get(Kind::SignIn, &request.key.to_string());
+    let sign_in = state.read_by(&request.key).get(Kind::SignIn, &request.key.to_string());
     let until = sign_in.and_then(|one| verbund_texts::millis_of(one.spec["until"].as_str()?));
     Ok(CertificateOrder {
         csr: request.csr,

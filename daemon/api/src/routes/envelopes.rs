@@ -60,6 +60,7 @@ pub fn describe(to: &mut Description) {
             ProblemKind::NotFound,
             ProblemKind::NotNow,
             ProblemKind::OutcomeUnknown,
+            ProblemKind::OverBudget,
             ProblemKind::PreconditionMismatch,
             ProblemKind::SequenceReused,
             ProblemKind::SequenceTooOld,

@@ -23,17 +23,18 @@ use crate::description::{Description, MARKS, schema};
 use crate::fields::Fields;
 use crate::known_format::KnownFormat;
 use crate::page::{Continue, DEFAULT_LIMIT, MAX_LIMIT};
-use crate::port::{Among, Consistency, Detail, Federation, ReadState};
+use crate::port::{Among, Consistency, Detail, Federation, Needs, ReadState};
 use crate::problem::{Problem, ProblemKind};
 use crate::selector::Selector;
 use crate::service::{Service, reader_name};
+use crate::share::{SHARE_FIELD, Share};
 use crate::wire::{ListMetadata, ResourceList};
 
 /// Maximum number of resources that one request with a selector reads.
 const MAX_CHECKED: usize = 10 * MAX_LIMIT;
 
 /// Headers of every answer with resources.
-const TAGGED: [&str; 5] = ["ETag", MARKS[0], MARKS[1], MARKS[2], MARKS[3]];
+const TAGGED: [&str; 6] = ["ETag", MARKS[0], MARKS[1], MARKS[2], MARKS[3], MARKS[4]];
 
 /// The query for a list of resources.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -323,7 +324,8 @@ pub async fn get<F: Federation>(
     let reading = service.read_for(&caller, asked.consistency).await?;
     let marks = reading.headers();
     let Some(resource) = reading.view.state.get(kind, &name) else {
-        return Err(not_found(kind, &name).headers(&marks));
+        reading.check(Needs::Lookup(kind, &name))?;
+        return Err(not_found(kind, &name, reading.share()).headers(&marks));
     };
 
     let tag = etag(resource.metadata.resource_version);
@@ -335,10 +337,16 @@ pub async fn get<F: Federation>(
     ))
 }
 
-fn not_found(kind: Kind, name: &str) -> Problem {
+fn not_found(kind: Kind, name: &str, share: Option<Share>) -> Problem {
     let name: String = name.chars().take(200).collect();
-    let detail = || t!("problem-no-resource", kind = kind.to_string(), name = name.as_str());
-    Problem::with_detail(ProblemKind::NotFound, detail)
+    let (kind, name) = (&kind.to_string(), name.as_str());
+
+    let Some(share) = share.filter(|share| *share != Share::All) else {
+        let detail = || t!("problem-no-resource", kind = kind.as_str(), name = name);
+        return Problem::with_detail(ProblemKind::NotFound, detail);
+    };
+    let detail = || t!("problem-no-resource-in-share", kind = kind.as_str(), name = name);
+    Problem::with_detail(ProblemKind::NotFound, detail).with(SHARE_FIELD, share.as_str())
 }
 
 fn whole(resource: &Resource) -> Value {

@@ -16,7 +16,7 @@ use verbund_texts::t;
 use crate::body::query;
 use crate::caller::Caller;
 use crate::description::{Description, MARKS};
-use crate::port::{Consistency, Federation};
+use crate::port::{Consistency, Federation, Needs};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::Service;
 use crate::wire::SessionDocument;
@@ -65,7 +65,7 @@ pub async fn session<F: Federation>(
 
     let reading = service.read_for(&caller, query(parsed)?.consistency).await?;
     let (state, marks) = (&reading.view.state, reading.headers());
-    if state.key(&key).is_none() {
+    if state.key(&key).is_none() || state.check(Needs::Key(&key)).is_err() {
         let detail = || t!("problem-no-key", key = key.to_string());
         return Err(Problem::with_detail(ProblemKind::NotFound, detail).headers(&marks));
     }

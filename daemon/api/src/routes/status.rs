@@ -13,7 +13,7 @@ use serde::Deserialize;
 use crate::body::query;
 use crate::caller::Caller;
 use crate::description::Description;
-use crate::port::{Consistency, Federation};
+use crate::port::{Consistency, Federation, Reader};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::Service;
 use crate::status::Status;
@@ -50,18 +50,22 @@ pub async fn status<F: Federation>(
     parsed: Result<Query<StatusQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
     let wanted = query(parsed)?;
-    let in_full = match &caller {
-        Caller::Anonymous | Caller::Other(_) => false,
+    let reader = match &caller {
+        Caller::Anonymous | Caller::Other(_) => None,
         Caller::User(_) => match service.read_for(&caller, Consistency::Stale).await {
-            Ok(_) => true,
+            Ok(reading) => Some(reading.view.state.reader().clone()),
             // Without a state, no key can be looked up. The certificate alone is enough then, so
             // that a node that waits for its admission can be asked why.
-            Err(problem) if problem.kind() == ProblemKind::Starting => true,
+            Err(problem) if problem.kind() == ProblemKind::Starting => Some(Reader::Nobody),
             Err(problem) => return Err(problem),
         },
     };
 
-    let status = service.in_time(service.federation.status()).await.ok_or_else(Problem::timeout)?;
+    let status = service.federation.status(reader.as_ref().unwrap_or(&Reader::Nobody));
+    let status = service.in_time(status).await.ok_or_else(Problem::timeout)?;
     let status = if wanted.delays { status } else { status.without_delays() };
-    Ok(if in_full { Json(status).into_response() } else { Json(status.public()).into_response() })
+    Ok(match reader {
+        Some(_) => Json(status).into_response(),
+        None => Json(status.public()).into_response(),
+    })
 }

@@ -30,7 +30,9 @@ use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
 use crate::known_format::KnownFormat;
 use crate::layer::Instance;
-use crate::port::{Among, Consistency, Detail, Federation, ReadState, WatchItem, WatchResult};
+use crate::port::{
+    Among, Consistency, Detail, Federation, ReadState, WatchItem, WatchResult, Watched,
+};
 use crate::position::Position;
 use crate::problem::{Problem, ProblemDocument, ProblemKind};
 use crate::service::{Service, check_reader, reader_name};
@@ -71,7 +73,8 @@ pub fn describe(to: &mut Description) {
     let _ = (to.answer::<Event>(), to.answer::<Bookmark>(), to.answer::<ProblemDocument>());
     let events = "Server-sent events. First each `resource` (data: WholeResource) and a `bookmark`, unless a position \
         was given; then `change` (data: Event, id: index.part) and `bookmark` (data: Bookmark, id: index). A `problem` \
-        (data: Problem) ends the stream.";
+        (data: Problem) ends the stream. After `gone` with `shareChanged`, the caller sees other resources than \
+        before, and must begin again without a position.";
     to.get(
         "/v1/watch",
         "watch",
@@ -116,10 +119,9 @@ pub async fn watch<F: Federation>(
     let from = position.first_wanted().filter(|_| !ahead).ok_or_else(|| ahead_of_log(index))?;
 
     let place = service.gate.stream(&caller)?;
-    let changes = service
-        .in_time(service.federation.watch(from, &kinds, detail))
-        .await
-        .ok_or_else(Problem::timeout)??;
+    let watched = Watched { from, kinds: kinds.clone(), detail, key: reading.key };
+    let changes =
+        service.in_time(service.federation.watch(watched)).await.ok_or_else(Problem::timeout)??;
     let is_known = move |item: &WatchResult| match item {
         Ok(WatchItem::Event(event)) => known.covers(&event.resource),
         _ => true,
@@ -301,7 +303,7 @@ impl<F: Federation> Live<F> {
     /// moment does not end it.
     async fn check(&mut self) -> Result<(), Problem> {
         match self.service.read(Consistency::Stale).await {
-            Ok(reading) => check_reader(&self.reader, &*reading.view.state),
+            Ok(reading) => check_reader(&self.reader, &*reading.view.state).map(drop),
             Err(_) => Ok(()),
         }
     }

@@ -14,10 +14,10 @@ use http::Method;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
 use verbund_api::port::{
-    AuditError, CertificateOrder, Consistency, CopyAnswer, Detail, DirectiveView, ExportRange,
-    Federation, Formats, IssueError, IssuedCertificate, LogEndView, NodeFormat, ReadError,
-    SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchItem,
-    WatchResult,
+    AuditError, CertificateOrder, Consistency, CopyAnswer, DirectiveView, ExportRange, Federation,
+    Formats, IssueError, IssuedCertificate, LogEndView, NodeFormat, ReadError, Reader,
+    SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError, WatchResult,
+    Watched,
 };
 use verbund_api::wire::{ENVELOPE_TYPE, SessionDocument};
 use verbund_api::{Caller, Localised, Settings, Status};
@@ -62,22 +62,15 @@ impl Federation for Node {
         })
     }
 
-    async fn status(&self) -> Status {
+    async fn status(&self, _: &Reader) -> Status {
         crate::memory::status()
     }
 
-    async fn watch(
-        &self,
-        from: u64,
-        kinds: &[Kind],
-        detail: Detail,
-    ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
-        let events = self.events.lock().unwrap().clone();
-        let wanted =
-            events.into_iter().filter(|e| e.index >= from && kinds.contains(&e.object.kind()));
-        let items: Vec<WatchResult> =
-            wanted.map(|e| Ok(WatchItem::Event(Box::new(e.render_with(detail))))).collect();
-        Ok(stream::iter(items).boxed())
+    async fn watch(&self, watched: Watched) -> Result<BoxStream<'static, WatchResult>, WatchError> {
+        let (state, events) = (self.state.lock().unwrap(), self.events.lock().unwrap());
+        let items =
+            watched.items(&state, events.iter().filter(|event| event.index >= watched.from));
+        Ok(stream::iter(items.unwrap_or_else(|error| vec![Err(error)])).boxed())
     }
 
     async fn audit_export(

@@ -18,7 +18,9 @@ use verbund_identity::directive::from_file;
 use verbund_identity::{
     Envelope, Precondition, PureVerifier, SignatureVerifier, Statement, sha256,
 };
-use verbund_model::resource::{CoordinatorLife, CryptoProfile, KeyOwner, Millis, RegisteredKey};
+use verbund_model::resource::{
+    Access, CoordinatorLife, CryptoProfile, KeyOwner, Millis, RegisteredKey,
+};
 use verbund_model::view::{API_VERSION, Change, Event, Kind, Metadata, Resource};
 use verbund_model::{
     Accepted, Command, FederationId, Hash, KeyId, NodeId, Outcome, Phrase, Refusal,
@@ -40,6 +42,21 @@ pub struct State {
 }
 
 impl ReadState for State {
+    fn read_by(self: Arc<Self>, _: &KeyId) -> Arc<dyn ReadState> {
+        self
+    }
+    fn reader(&self) -> &Reader {
+        &Reader::Everything
+    }
+    fn access(&self) -> Access {
+        Access::Open
+    }
+    fn check(&self, _: Needs<'_>) -> Result<(), Refusal> {
+        Ok(())
+    }
+    fn keys_from(&self, first: &KeyId) -> Vec<KeyId> {
+        self.keys.range(first..).map(|(id, _)| *id).take(1).collect()
+    }
     fn federation(&self) -> FederationId {
         federation_id()
     }
@@ -61,13 +78,6 @@ impl ReadState for State {
     fn get(&self, kind: Kind, name: &str) -> Option<Resource> {
         self.objects.get(&(kind, name.to_owned())).cloned()
     }
-    fn list(&self, kind: Kind, after: Option<&str>, limit: usize) -> Vec<Resource> {
-        let all = self.objects.range((kind, after.unwrap_or_default().to_owned())..);
-        let of_kind = all
-            .take_while(|((k, _), _)| *k == kind)
-            .filter(|((_, name), _)| Some(name.as_str()) != after);
-        of_kind.take(limit).map(|(_, resource)| resource.clone()).collect()
-    }
     /// It has no kind with parts.
     fn list_part(
         &self,
@@ -76,7 +86,11 @@ impl ReadState for State {
         after: Option<&str>,
         limit: usize,
     ) -> Vec<Resource> {
-        self.list(kind, after, limit)
+        let all = self.objects.range((kind, after.unwrap_or_default().to_owned())..);
+        let of_kind = all
+            .take_while(|((k, _), _)| *k == kind)
+            .filter(|((_, name), _)| Some(name.as_str()) != after);
+        of_kind.take(limit).map(|(_, resource)| resource.clone()).collect()
     }
     fn key(&self, id: &KeyId) -> Option<RegisteredKey> {
         self.keys.get(id).cloned()
@@ -453,15 +467,13 @@ impl Federation for Port {
         Ok(View { state: Arc::new(self.0.state().clone()), age: *self.0.age.lock().unwrap() })
     }
 
-    async fn status(&self) -> Status {
+    async fn status(&self, _: &Reader) -> Status {
         status()
     }
 
     async fn watch(
         &self,
-        from: u64,
-        kinds: &[Kind],
-        _: Detail,
+        Watched { from, kinds, .. }: Watched,
     ) -> Result<BoxStream<'static, WatchResult>, WatchError> {
         if let Some(error) = self.0.faults.lock().unwrap().watch {
             return Err(error);
@@ -471,7 +483,7 @@ impl Federation for Port {
             return Err(WatchError::Gone { oldest });
         }
         let (memory, newest) = (Arc::clone(&self.0), self.0.newest.subscribe());
-        let feed = Feed { memory, at: 0, from, kinds: kinds.to_vec(), newest, progress: None };
+        let feed = Feed { memory, at: 0, from, kinds, newest, progress: None };
         Ok(stream::unfold(feed, Feed::next).boxed())
     }
 

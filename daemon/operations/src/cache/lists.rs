@@ -80,6 +80,11 @@ pub trait Lists {
         None
     }
 
+    /// Returns true if the lists that were read have only the reader's share.
+    fn is_part(&self) -> bool {
+        false
+    }
+
     /// Returns the reader's key, if it is known without asking for a passphrase.
     fn own_key(&self) -> Option<KeyId> {
         None
@@ -122,6 +127,10 @@ impl Lists for Client {
     async fn own_organisation(&self) -> Option<OrgName> {
         let key = self.get_stale(Kind::Key, &self.known_key()?.to_string()).await.ok()??;
         organisation_of(&key)
+    }
+
+    fn is_part(&self) -> bool {
+        self.sees_part()
     }
 
     fn own_key(&self) -> Option<KeyId> {

@@ -84,7 +84,18 @@ impl Checklist {
     /// Returns the checklist of each exclusion, the oldest first. Works without a leader.
     pub async fn read_all(lists: &impl Lists) -> Result<Vec<Self>, Failure> {
         let Some(facts) = Facts::read(lists).await? else { return Ok(Vec::new()) };
-        Ok(facts.exclusions().iter().map(|excluded| Self::of(&facts, excluded)).collect())
+        let mut all: Vec<Self> =
+            facts.exclusions().iter().map(|one| Self::of(&facts, one)).collect();
+
+        // The items of others depend on hidden resources, and would look open or done by mistake.
+        if lists.is_part() {
+            let own = lists.own_organisation().await;
+            for checklist in &mut all {
+                checklist.items.retain(|item| item.owner.is_some() && item.owner == own);
+                checklist.invitations.clear();
+            }
+        }
+        Ok(all)
     }
 }
 

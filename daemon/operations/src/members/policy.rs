@@ -4,10 +4,11 @@ use std::path::Path;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
-use verbund_model::resource::Action;
+use verbund_model::resource::{Action, Policy};
 use verbund_model::{Document, PolicyName};
 use verbund_texts::t;
 
+use crate::members::access;
 use crate::members::proposal::propose;
 use crate::rules;
 use crate::workloads::apply;
@@ -25,10 +26,27 @@ pub async fn set(
     };
     let document =
         Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
-    rules::notes(client, &name, &document).await?.iter().for_each(|note| tell(note));
+    notes(client, &name, Some(&document)).await?.iter().for_each(|note| tell(note));
 
     let about = t!("about-set-policy", name = name.to_string());
     Ok(propose(about, Action::SetPolicy { name, document }))
+}
+
+/// Returns what the coordinators should know about a new policy, or about its deletion. Fails if
+/// it does not fit to the other policies or to the log format.
+pub async fn notes(
+    client: &Client,
+    name: &PolicyName,
+    document: Option<&Document>,
+) -> Result<Vec<String>, Failure> {
+    let mut notes = Vec::new();
+    if name.as_str() == Policy::FEDERATION {
+        notes = access::notes(client, document).await?;
+    }
+    if let Some(document) = document {
+        notes.extend(rules::notes(client, name, document).await?);
+    }
+    Ok(notes)
 }
 
 #[must_use]

@@ -66,7 +66,10 @@ pub async fn check_not_overtaken(client: &Client, proposal: &Proposal) -> Result
 pub async fn notes(client: &Client, proposal: &Proposal) -> Result<Vec<String>, Failure> {
     match &proposal.action {
         Action::SetPolicy { name, document } if !proposal.done => {
-            crate::rules::notes(client, name, document).await
+            super::policy::notes(client, name, Some(document)).await
+        }
+        Action::DeletePolicy { name } if !proposal.done => {
+            super::policy::notes(client, name, None).await
         }
         _ => Ok(Vec::new()),
     }

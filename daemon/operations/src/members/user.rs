@@ -3,11 +3,17 @@
 use std::collections::BTreeSet;
 
 use verbund_client::Change;
+use verbund_client::failure::Failure;
 use verbund_model::resource::UserRole;
 use verbund_model::{Command, KeyId, OrgName, PublicKey, SiteName, UserId};
 use verbund_texts::t;
 
 use crate::changes::change;
+
+/// Returns a random id for a user, which tells nothing about the person.
+pub fn new_id() -> Result<UserId, Failure> {
+    Ok(format!("u{:010x}", rand::random::<u64>() >> 24).parse()?)
+}
 
 #[must_use]
 pub fn create(organisation: OrgName, user: UserId, key: PublicKey) -> Change {

@@ -206,7 +206,8 @@ impl RequestedChanges {
                 && let [Command::Propose { action: Action::SetPolicy { name, document } }] =
                     &commands[..]
             {
-                rules::notes(client, name, document).await?.iter().for_each(|note| tell(note));
+                let notes = crate::members::policy::notes(client, name, Some(document)).await?;
+                notes.iter().for_each(|note| tell(note));
             }
         }
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use verbund_api::share::Share;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource, read_all};
 use verbund_identity::Precondition;
@@ -11,8 +12,9 @@ use verbund_model::catalogue::Order;
 use verbund_model::resource::{SignIn, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, WorkloadName};
-use verbund_texts::t;
+use verbund_texts::{listed, t};
 
+use crate::cache::lists::Lists as _;
 use crate::workloads::apply::{RequestedChanges, check_stage, unread};
 use crate::workloads::data::{self, CopyData};
 
@@ -60,8 +62,11 @@ pub async fn preview(
 
     let patterns: BTreeSet<String> = patterns.iter().cloned().collect();
     let mut all = Vec::new();
-    for listed in client.list_parts(Kind::Workload, &["organisation"]).await? {
-        let name: WorkloadName = listed.metadata.name.parse()?;
+    let workloads = client.list_parts(Kind::Workload, &["organisation"]).await?;
+    check_sees_all(client, &patterns).await?;
+
+    for found in workloads {
+        let name: WorkloadName = found.metadata.name.parse()?;
         if !SignIn::matches(&patterns, &name) || kept.iter().any(|one| one.name == name) {
             continue;
         }
@@ -95,6 +100,27 @@ pub async fn preview(
         surplus.push(Surplus { name: workload.name, version, has_volumes });
     }
     Ok(surplus)
+}
+
+/// Fails if the user's share may hide a workload of its own organisation that matches a pattern.
+async fn check_sees_all(client: &Client, patterns: &BTreeSet<String>) -> Result<(), Failure> {
+    if client.share() != Some(Share::Lent) {
+        return Ok(());
+    }
+
+    let own = client.author().await?.id().to_string();
+    let own = client.named::<SignIn>(Kind::SignIn, &own).await?;
+    let lent = own.map(|own| own.workloads.clone()).unwrap_or_default();
+    let covers = |lent: &String, pattern: &String| {
+        lent.strip_suffix('*').map_or(lent == pattern, |start| pattern.starts_with(start))
+    };
+
+    let hidden = patterns.iter().find(|pattern| !lent.iter().any(|one| covers(one, pattern)));
+    hidden.map_or(Ok(()), |pattern| {
+        let problem =
+            t!("prune-beyond-sign-in", pattern = pattern.as_str(), allowed = listed(&lent));
+        Err(Failure::usage(problem).remedy(t!("prune-beyond-sign-in-remedy")))
+    })
 }
 
 /// Returns false only if the manifests and all agents agree. A claim can outlive its manifest, or be

@@ -96,7 +96,7 @@ fn shown(call: &Call, known: &FactSources, entry: Entry) -> Option<Service> {
 pub async fn services(call: Arc<Call>) -> Result<Reply, Failure> {
     let (listed, known) = (
         Listed::read(&call, Kind::CatalogueEntry).await?,
-        FactSources::read(&*call.portal.mirror, None).await?,
+        FactSources::read(call.mirror(), None).await?,
     );
     let entries = listed.resources.iter().map(from_resource).collect::<Result<Vec<Entry>, _>>()?;
     Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(&call, &known, entry)).collect()))
@@ -106,7 +106,7 @@ pub async fn service(call: Arc<Call>) -> Result<Reply, Failure> {
     let name: CatalogueName = call.name()?;
     let read =
         call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
-    let known = FactSources::read(&*call.portal.mirror, Some(&name)).await?;
+    let known = FactSources::read(call.mirror(), Some(&name)).await?;
     let service = shown(&call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
     Ok(Reply::json(StatusCode::OK, &service).at(read.index))
 }
@@ -134,7 +134,7 @@ pub async fn statements(call: Arc<Call>) -> Result<Reply, Failure> {
         return Ok(listed.reply(all.into_iter().map(Statement::from).collect()));
     }
 
-    let mirror = &*call.portal.mirror;
+    let mirror = call.mirror();
     let orders = all.iter().filter_map(|one| mirror.one_typed(Kind::Order, one.order.as_str()));
     let requests = match call.caller.keys().await? {
         Some(keys) => {

@@ -33,7 +33,7 @@ pub fn is_visible(mirror: &Mirror, ticket: &Ticket, organisation: &OrgName) -> b
 /// Returns a ticket with its reference, if the client may see it.
 async fn shown(call: &Call, resource: &Resource) -> Result<Option<Ticket>, Failure> {
     let ticket = Ticket::of(resource)?;
-    if !is_visible(&call.portal.mirror, &ticket, &call.caller.organisation)
+    if !is_visible(call.mirror(), &ticket, &call.caller.organisation)
         || !call.shows_order(&ticket.order).await
         || !is_lent(call, &ticket.order)
     {
@@ -45,8 +45,7 @@ async fn shown(call: &Call, resource: &Resource) -> Result<Option<Ticket>, Failu
 /// Returns false if a token has no role for this order or workload.
 fn is_lent(call: &Call, name: &OrderName) -> bool {
     let is_party = || {
-        call.portal
-            .mirror
+        call.mirror()
             .one_typed::<Order>(Kind::Order, name.as_str())
             .is_some_and(|order| call.is_party(&order))
     };
@@ -64,7 +63,7 @@ pub async fn add_messages(
     ticket: &mut Ticket,
     may_open: impl Fn(&Order) -> bool,
 ) -> Result<(), Failure> {
-    let order = portal.mirror.one_typed::<Order>(Kind::Order, ticket.order.as_str());
+    let order = portal.mirror(caller).one_typed::<Order>(Kind::Order, ticket.order.as_str());
     let Some(order) = order.filter(|order| kind == Kind::Incident && may_open(order)) else {
         return Ok(());
     };

@@ -41,7 +41,7 @@ fn plans(offer: &Offer) -> impl Iterator<Item = &ServicePlan> {
 
 /// Returns the entries that can be ordered here.
 fn offered(call: &Call) -> impl Iterator<Item = (Arc<Entry>, Arc<Offer>)> {
-    let (mirror, now) = (&call.portal.mirror, now());
+    let (mirror, now) = (call.mirror(), now());
     mirror.typed::<Entry>(Kind::CatalogueEntry).into_iter().filter_map(move |entry| {
         let offer = entry
             .offer

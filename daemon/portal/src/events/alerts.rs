@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use verbund_api::alerts::{Alert, Event};
+use verbund_api::share::Share;
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::WorkloadName;
@@ -91,14 +92,18 @@ impl Subscription {
         if !self.has_alerts() {
             return;
         }
-        while !portal.mirror.is_known() {
-            tokio::time::sleep(INTERVAL / 10).await;
-        }
 
         // At the start, alerts count as old. Otherwise a restart would close delivered ones.
         let (mut durations, mut is_start) = (Durations::default(), true);
         loop {
-            let all = Alerts::of(&portal.mirror, &self.caller.organisation);
+            // An empty mirror, or a user without a role, would end all alerts.
+            let is_blind = self.caller.client.share() == Some(Share::Itself);
+            if is_blind || !portal.mirror(&self.caller).is_known() {
+                tokio::time::sleep(INTERVAL / 10).await;
+                continue;
+            }
+
+            let all = Alerts::of(portal.mirror(&self.caller), &self.caller.organisation);
             let after = durations.raised(&all, if is_start { 0 } else { now() }, now());
             let before = std::mem::replace(&mut *self.raised.lock(), after.clone());
 
@@ -124,7 +129,7 @@ impl Subscription {
         let subject = subject((EventKind::Alerts, name));
         let version = [Kind::Workload, Kind::Order]
             .into_iter()
-            .find_map(|kind| Some(portal.mirror.version(kind, name)?.0));
+            .find_map(|kind| Some(portal.mirror(&self.caller).version(kind, name)?.0));
         let name: WorkloadName = name.parse()?;
         let raised = self.raised.lock().get(&name).cloned().unwrap_or_default();
         let open = (!raised.alerts.is_empty()).then(|| json!(raised.alerts));

@@ -22,10 +22,9 @@ use verbund_client::{escape, now};
 use verbund_identity::sha256;
 use verbund_model::resource::Organisation;
 use verbund_model::view::Kind;
-use verbund_operations::cache::mirror::Mirror;
 use verbund_operations::members::sign_in::{Borrower, Grant};
 use verbund_texts::{in_language, t};
-use verbund_ui::hosted::{self, Answer, Host, Visit, Visitor};
+use verbund_ui::hosted::{self, Answer, Visit, Visitor};
 use verbund_view::{clean_line, clean_text};
 
 use super::provider::{Attempt, Person};
@@ -45,7 +44,6 @@ const LEFT: &str = "left";
 
 /// What the pages of all listeners share.
 pub struct Pages {
-    pub host: Host,
     sessions: Sessions<Arc<Session>>,
     /// Derives the secrets of an attempt from its cookie. So the portal keeps nothing for strangers.
     attempts: hmac::Key,
@@ -54,15 +52,13 @@ pub struct Pages {
 }
 
 impl Pages {
-    pub fn new(mirror: &Arc<Mirror>, rate: NonZeroU32) -> Self {
+    pub fn new(rate: NonZeroU32) -> Self {
         let attempts = hmac::Key::new(hmac::HMAC_SHA256, &rand::random::<[u8; 32]>());
-        Self {
-            host: Host::new(Arc::clone(mirror)),
-            sessions: Sessions::default(),
-            attempts,
-            rate,
-            strangers: Mutex::default(),
-        }
+        Self { sessions: Sessions::default(), attempts, rate, strangers: Mutex::default() }
+    }
+
+    pub fn end_sessions(&self) {
+        self.sessions.take_all().into_iter().for_each(Session::end);
     }
 
     /// Counts a request of somebody without a session. A reverse proxy on loopback speaks for many.
@@ -266,7 +262,7 @@ impl Door<'_> {
             self.portal.callers.values().filter(|caller| caller.is_for_people()).map(|caller| {
                 let known = self
                     .portal
-                    .mirror
+                    .mirror(caller)
                     .one_typed::<Organisation>(Kind::Organisation, caller.organisation.as_str());
                 let name = known.map_or_else(
                     || caller.organisation.to_string(),
@@ -388,7 +384,7 @@ impl Door<'_> {
         let session = Session {
             caller: Arc::clone(caller),
             borrower,
-            visit: self.pages.host.visit(&caller.client, caller.key, visitor),
+            visit: self.portal.view(caller).host.visit(&caller.client, caller.key, visitor),
             rate: Rate::new(self.pages.rate, at),
             sub: claims.subject,
             vouched: Vouched { at, grant, refresh }.into(),
@@ -408,7 +404,7 @@ impl Door<'_> {
 
     /// Returns what the rules give to a person. Fails if the session must end.
     async fn renewed(self, session: &Arc<Session>) -> Result<Grant, Failure> {
-        if session.borrower.ended(&self.portal.mirror).is_some() {
+        if session.borrower.ended(self.portal.mirror(&session.caller)).is_some() {
             return Err(Failure::new(t!("sign-in-ended")));
         }
 

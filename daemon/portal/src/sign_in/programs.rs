@@ -109,8 +109,12 @@ pub async fn identify(
     let claims = sign_in.provider.check_bearer(token, audience).await?;
     let subject = portal.pseudonyms.of(sign_in.provider.issuer(), &claims.subject)?;
     let grant = lendable(portal, caller, &sign_in.grant(&subject, &claims)?)?;
-    let borrower =
-        sign_in.programs.of((subject, grant.clone()), &caller.name, &claims, &portal.mirror)?;
+    let borrower = sign_in.programs.of(
+        (subject, grant.clone()),
+        &caller.name,
+        &claims,
+        portal.mirror(caller),
+    )?;
 
     // Without the signature, because anybody can turn one of ECDSA into another valid one.
     let signed = token.rsplit_once('.').map_or(token, |(signed, _)| signed);

@@ -71,6 +71,11 @@ impl<T: Clone> Sessions<T> {
         Some(cookie)
     }
 
+    /// Removes all sessions, and returns them.
+    pub fn take_all(&self) -> Vec<T> {
+        std::mem::take(&mut *self.0.lock()).into_values().map(|kept| kept.session).collect()
+    }
+
     /// Returns a session that has not ended. A page that updates itself does not count as use.
     pub fn find(&self, url: &str, cookie: &str, is_use: bool, now: Instant) -> Option<T> {
         let mut all = self.0.lock();

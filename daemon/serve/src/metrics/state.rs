@@ -8,7 +8,8 @@ use verbund_api::silence::lacks_lease;
 use verbund_machine::planner::EXCEPTION_APPROVALS;
 use verbund_machine::{Held, State};
 use verbund_model::resource::{
-    ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, Placement,
+    Access, ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, PlacedCopy,
+    Placement,
 };
 use verbund_model::{ClusterName, OrgName, WorkloadName};
 
@@ -18,7 +19,7 @@ use crate::prometheus::{Labels, Page};
 pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     clusters(page, state, status);
     workloads(page, state, status);
-    databases(page, state, status.now);
+    databases(page, state, status);
     files(page, state, status);
     awaited(page, state, status.now);
 
@@ -122,7 +123,7 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
             name => name,
         };
         *counts.entry(name).or_default() += 1;
-        if !["placed", "nowhere"].contains(&name) {
+        if !["placed", "nowhere"].contains(&name) && may_name(state, status, &held.value.name) {
             unwell.add(&held.value, ("state", name), Labels::new());
         }
     }
@@ -142,14 +143,32 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
     );
 }
 
+/// Returns true if the metrics may name a workload. Everybody at the port reads them, so with
+/// `need-to-know` the workload must be this site's, run here, or have an open incident.
+fn may_name(state: &State, status: &Status, workload: &WorkloadName) -> bool {
+    let own = state.site(&status.site).map(|site| &site.value.organisation);
+    let mut copies = state.placement(workload).into_iter().flat_map(|held| &held.value.copies);
+    let is_here = |copy: &PlacedCopy| {
+        state.cluster(&copy.cluster).is_some_and(|cluster| cluster.value.site == status.site)
+    };
+
+    state.access() == Access::Open
+        || state.last_owner(workload) == own
+        || copies.any(is_here)
+        || state.has_open_incident(workload)
+}
+
 /// Returns the labels for a workload and the organisation that runs it.
 fn labels(state: &State, workload: &WorkloadName) -> Labels {
     let owner = state.workload(workload).map(|held| held.value.organisation.to_string());
     vec![("workload", workload.to_string()), ("organisation", owner.unwrap_or_default())]
 }
 
-fn databases(page: &mut Page, state: &State, now: Millis) {
-    let lags = state.database_checks().filter_map(|held| {
+fn databases(page: &mut Page, state: &State, status: &Status) {
+    let now = status.now;
+    let checks =
+        state.database_checks().filter(|held| may_name(state, status, &held.value.workload));
+    let lags = checks.filter_map(|held| {
         let complete_until = match held.value.lag? {
             Lag::Small => now,
             Lag::Since(time) => time,
@@ -169,7 +188,7 @@ fn databases(page: &mut Page, state: &State, now: Millis) {
 fn files(page: &mut Page, state: &State, status: &Status) {
     let copies =
         state.data_copies().map(|held| &held.value).filter(|copy| !copy.volumes.is_empty());
-    let values = copies.map(|copy| {
+    let values = copies.filter(|copy| may_name(state, status, &copy.workload)).map(|copy| {
         // Only the standby's agent reports that its copy has left the `rpo`.
         let standby = copy.standby.as_ref().filter(|standby| !is_silent(state, status, standby));
         let is_within_rpo = standby.is_some_and(|standby| copy.files_at(standby).is_within_rpo());

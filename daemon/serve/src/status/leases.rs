@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use verbund_api::status::{NO_LEASE, Notice};
-use verbund_machine::State;
+use verbund_machine::{Reader, State};
 use verbund_model::resource::{CopyRole, Millis, Mode};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_node::Unheld;
@@ -18,6 +18,7 @@ const NAMED: usize = 10;
 /// because the next one may be open by now.
 pub fn alarms(
     state: &State,
+    reader: &Reader,
     unheld: &BTreeMap<ClusterName, Unheld>,
     fresh: bool,
     now: Millis,
@@ -31,7 +32,7 @@ pub fn alarms(
         return Vec::new();
     }
 
-    let exclusive = exclusive_workloads(state);
+    let exclusive = exclusive_workloads(state, reader);
     let alarm = |(cluster, since): (&ClusterName, Millis)| {
         let workloads = exclusive.get(cluster)?;
         let site = &state.site(&state.cluster(cluster)?.value.site)?.value;
@@ -44,13 +45,20 @@ pub fn alarms(
     without.into_iter().filter_map(alarm).collect()
 }
 
-/// Returns the exclusive workloads that are active in each cluster.
-fn exclusive_workloads(state: &State) -> BTreeMap<&ClusterName, Vec<&WorkloadName>> {
+/// Returns the exclusive workloads that are active in each cluster, as far as the reader sees them.
+fn exclusive_workloads<'a>(
+    state: &'a State,
+    reader: &Reader,
+) -> BTreeMap<&'a ClusterName, Vec<&'a WorkloadName>> {
     let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for workload in
         state.workloads().filter(|held| matches!(held.value.spec.mode, Mode::Exclusive { .. }))
     {
         let name = &workload.value.name;
+        if !state.sees_workload(reader, name) {
+            continue;
+        }
+
         let copies =
             state.placement(name).into_iter().flat_map(|placement| &placement.value.copies);
         for copy in copies.filter(|copy| copy.role == CopyRole::Active) {

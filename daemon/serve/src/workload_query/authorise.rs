@@ -7,6 +7,9 @@
 //! | Auditor, coordinator | no: they are the customer's data | yes |
 //! | all others | no | no |
 //!
+//! With `need-to-know`, a user must also see the workload, so most auditors only ask about those of
+//! their own organisation.
+//!
 //! A sign-in counts as a Softwarebetreiber of the workloads that it names, and never deletes data.
 //!
 //! Users who may delete a workload, by the same rules as in apply, may also delete its kept data.
@@ -55,7 +58,8 @@ pub fn authorise(
     let placement = state.placement(workload).map(|placement| &placement.value);
     let has_copy = placement
         .is_some_and(|placement| placement.copies.iter().any(|copy| copy.cluster == *cluster));
-    let organisation = state.last_owner(workload);
+    let organisation =
+        state.last_owner(workload).filter(|_| state.sees_workload(&state.reader(key), workload));
     let is_there = has_copy || question.is_about_remains();
     let (Some(site), Some(organisation), true, true) = (site, organisation, is_own, is_there)
     else {

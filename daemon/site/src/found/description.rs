@@ -24,6 +24,8 @@ pub struct Description {
     /// The data directory of the site.
     pub data_dir: Option<PathBuf>,
     pub policy: Option<Document>,
+    /// Adds `verbund.de/access: need-to-know` to the policy.
+    pub need_to_know: bool,
     pub timings: Option<TimingsProfile>,
 }
 

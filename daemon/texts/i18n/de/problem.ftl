@@ -64,7 +64,7 @@ problem-stopping = Der Knoten wird beendet. Einen anderen Knoten fragen.
 problem-timeout = Zeitüberschreitung bei der Anfrage. Nichts wurde geändert. In einigen Sekunden noch einmal versuchen.
 problem-no-leader = Zurzeit ist kein Leader erreichbar. Nichts wurde geändert. In einigen Sekunden noch einmal senden.
 problem-outcome-unknown = Ob die Änderung angenommen wurde, ist nicht bekannt. Denselben Umschlag noch einmal senden: Er wirkt nur einmal und liefert das erste Ergebnis.
-problem-low-disk = Es sind nur noch { $free } auf der Festplatte frei, nötig sind { $needed }. Bis dahin wird nichts geschrieben: Platz schaffen.
+problem-low-disk = Es sind nur noch { $free } auf der Festplatte frei, nötig sind { $needed }. Bis dahin werden höchstens Failover, Löschen und Sperren angenommen: Platz schaffen.
 problem-leader-low-disk = Schreiben ist gestoppt: Die Festplatte des Leaders, Knoten { $node }, ist fast voll, und kein Knoten mit genug Platz kann ihn ablösen. Dort Platz schaffen.
 problem-no-quorum = Für linearisierbares Lesen fehlt die Mehrheit. Mit ?consistency=stale liefert dieser Knoten seinen letzten Stand und dessen Alter.
 problem-disk-full = Die Festplatte dieses Knotens ist voll, deshalb hat er nicht den aktuellen Stand. Einen anderen Standort fragen, oder mit ?consistency=stale den letzten Stand dieses Knotens lesen.

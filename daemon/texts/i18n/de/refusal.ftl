@@ -35,6 +35,18 @@ refusal-algorithm-retired = Der Schlüssel { $key } verwendet { $algorithm }, wa
 refusal-key-lapsed = Der Koordinatorenschlüssel { $key } ist am { $since } abgelaufen, weil er ein Jahr lang nicht verwendet wurde. Er lässt sich nicht verlängern: Die anderen Koordinatoren müssen ihn ersetzen
 
 ## who and what
+refusal-this-key = dieser Schlüssel
+refusal-user-with-any-role = ein Benutzer mit einer beliebigen Rolle in der Organisation { $organisation }
+refusal-user-with-role-at-owner = ein Benutzer mit der Rolle { $role } in der zuständigen Organisation
+refusal-reader-of-everything = ein Koordinator, ein Auditor einer Koordinierungsstelle oder ein Plattformbetreiber oder Auditor einer Organisation mit Standort
+refusal-name-of-another = eine andere Organisation hat ein Fachverfahren namens { $name }; einen anderen Namen wählen
+refusal-names-used-up = die Organisation { $organisation } hat ihr Budget von { $limit } Namen für Fachverfahren aufgebraucht, gelöschte mitgezählt; die Koordinatoren können es in der Richtlinie federation erhöhen
+refusal-storage-used-up = die Organisation { $organisation } hat ihr Budget von { $limit } MiB für gespeicherte Ressourcen aufgebraucht; einige löschen, oder die Koordinatoren bitten, es in der Richtlinie federation zu erhöhen
+refusal-unknown-setting = unbekannte Einstellung; bekannt sind { $known }
+refusal-setting-among = muss einer dieser Werte sein: { $values }
+refusal-setting-number = muss eine ganze Zahl von 1 bis { $most } sein
+refusal-budgets-form = muss * oder dem Namen einer Organisation ihre Grenzen zuordnen
+refusal-budget-of-no-top = { $organisation } ist keine oberste Organisation; Unterorganisationen teilen das Budget der übergeordneten
 refusal-passkey-authors = Signieren mit einem Passkey
 refusal-gateway-authors = Signieren über ein Gateway
 refusal-sealed-parts = versiegelte Teile

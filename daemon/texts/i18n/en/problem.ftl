@@ -64,7 +64,7 @@ problem-stopping = The node is stopping. Ask another node.
 problem-timeout = The request timed out. Nothing was changed. Try again in a few seconds.
 problem-no-leader = No leader can be reached now. Nothing was changed. Send it again in a few seconds.
 problem-outcome-unknown = It is unknown whether the change was made. Send the same envelope again: it takes effect only once and returns the first outcome.
-problem-low-disk = Only { $free } are free on the disk, but { $needed } are required. Writes are refused until then: free some space.
+problem-low-disk = Only { $free } are free on the disk, but { $needed } are required. Until then, at most failovers, deletions and revocations are accepted: free some space.
 problem-leader-low-disk = Writes are refused: the disk of the leader, node { $node }, is nearly full, and no node with enough space can take over. Free some space there.
 problem-no-quorum = There is no majority for a linearizable read. With ?consistency=stale, this node returns its last state and its age.
 problem-disk-full = The disk of this node is full, so it does not have the current state. Ask another site, or read this node's last state with ?consistency=stale.

@@ -46,6 +46,10 @@ pub async fn run(app: &App, args: DescribeExclusion) -> Result<Exit, Failure> {
         say(&t!("checklist-only", organisation = name.as_str()));
     }
 
+    if client.sees_part() {
+        say(&t!("access-checklist"));
+    }
+
     let reader = Reader::read(&*client).await?;
     let values: Vec<Value> = all.iter().map(|one| value(one, &reader)).collect();
     app.output.value(&json!({ "exclusions": values }), || {

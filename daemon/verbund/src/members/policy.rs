@@ -37,6 +37,10 @@ pub async fn run(app: &App, command: PolicyCommand) -> Result<Exit, Failure> {
         PolicyCommand::List => print_list(app, &client, Kind::Policy).await,
         PolicyCommand::Show { name } => print_one(app, &client, Kind::Policy, name.as_str()).await,
         PolicyCommand::Delete { name, confirm } => {
+            policy::notes(&client, &name, None)
+                .await?
+                .iter()
+                .for_each(|note| verbund_client::say(note));
             app.confirm(&t!("confirm-delete", what = format!("policies/{name}")), confirm.yes)?;
             app.change(&client, policy::delete(name)).await
         }

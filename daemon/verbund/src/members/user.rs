@@ -57,14 +57,14 @@ pub struct CreateKey {
 
 pub async fn create_key(app: &App, args: CreateKey) -> Result<Exit, Failure> {
     let CreateKey { user, organisation, key } = args;
-    register(app, key_id(&key), user::add_key(organisation, user, key)).await
+    register(app, (key_id(&key), None), user::add_key(organisation, user, key)).await
 }
 
 /// `create user`
 #[derive(Args)]
 pub struct CreateUser {
     #[arg(value_name = "USER")]
-    pub user: UserId,
+    pub user: Option<UserId>,
     #[arg(long = "org", value_name = "ORG")]
     pub organisation: OrgName,
     #[arg(long, value_name = "KEY|FILE", value_parser = public_key)]
@@ -73,7 +73,11 @@ pub struct CreateUser {
 
 pub async fn create_user(app: &App, args: CreateUser) -> Result<Exit, Failure> {
     let CreateUser { user, organisation, key } = args;
-    register(app, key_id(&key), user::create(organisation, user, key)).await
+    let generated = user.is_none();
+    let user = user.map_or_else(user::new_id, Ok)?;
+
+    let shown = generated.then(|| user.clone());
+    register(app, (key_id(&key), shown), user::create(organisation, user, key)).await
 }
 
 /// `delete key`
@@ -102,15 +106,23 @@ struct Registered {
     #[serde(flatten)]
     accepted: Accepted,
     key: KeyId,
+    /// The id of a new user, if it was generated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    user: Option<UserId>,
 }
 
 /// Registers a key and prints its id, which identifies the author of signatures.
-async fn register(app: &App, key: KeyId, change: Change) -> Result<Exit, Failure> {
+async fn register(
+    app: &App,
+    (key, user): (KeyId, Option<UserId>),
+    change: Change,
+) -> Result<Exit, Failure> {
     let about = change.about.clone();
     let accepted = app.client()?.write_if(change).await?;
 
-    let text =
-        format!("{}\n{}\n", outcome(&about, &accepted, None), t!("user-key", id = key.to_string()));
-    app.output.value(&Registered { accepted, key }, || text)?;
+    let lines = [outcome(&about, &accepted, None), t!("user-key", id = key.to_string())];
+    let of_user = user.as_ref().map(|user| t!("user-id", id = user.as_str()));
+    let text: String = lines.into_iter().chain(of_user).map(|line| line + "\n").collect();
+    app.output.value(&Registered { accepted, key, user }, || text)?;
     Ok(Exit::Ok)
 }

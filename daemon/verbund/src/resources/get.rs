@@ -308,6 +308,9 @@ async fn print_sorted(
     }
     if read.value.is_empty() && app.output.format() == Format::Table {
         say(&t!("resource-empty", kind = kind.plural()));
+        if client.sees_part() {
+            say(&t!("access-hidden"));
+        }
         return Ok(Exit::Ok);
     }
     app.output.resources(&read.value, read.index)?;

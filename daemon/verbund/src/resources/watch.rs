@@ -27,9 +27,13 @@ pub async fn run(app: &App, watch: Watch) -> Result<Exit, Failure> {
     // Without an index, only new changes are shown. `get` shows existing resources.
     let from = watch.from.map_or_else(|| "now".to_owned(), |index| index.to_string());
     let each = |item| {
-        if let Watched::Change(event) = item {
-            app.output.item(&*event, || line(&event, app.output.paint()))?;
-        }
+        // A watch from a position gets the state only after the user's share has changed.
+        let Watched::Change(event) = item else {
+            return Err(
+                Failure::new(t!("access-watch-ended")).remedy(t!("access-watch-ended-remedy"))
+            );
+        };
+        app.output.item(&*event, || line(&event, app.output.paint()))?;
         Ok(true)
     };
     tokio::select! {

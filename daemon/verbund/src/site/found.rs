@@ -10,7 +10,7 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_keys::{Publication, TokenUri};
-use verbund_model::resource::{Address, Land, OrgRole, TimingsProfile};
+use verbund_model::resource::{Access, Address, Land, OrgRole, Settings, TimingsProfile};
 use verbund_model::{OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::documents::values;
 use verbund_operations::shell::quoted;
@@ -63,6 +63,8 @@ pub struct FoundFederation {
     pub key: Option<String>,
     #[arg(long, value_name = "NAME", value_parser = values::timings_profile, add = ArgValueCandidates::new(candidates::timings_profiles))]
     pub timings: Option<TimingsProfile>,
+    #[arg(long)]
+    pub need_to_know: bool,
     #[command(flatten)]
     pub config: ConfigFile,
 }
@@ -85,6 +87,7 @@ pub fn run(app: &App, found: FoundFederation) -> Result<Exit, Failure> {
         },
         data_dir: found.data_dir,
         policy: None,
+        need_to_know: found.need_to_know,
         timings: found.timings,
     };
 
@@ -122,6 +125,11 @@ fn tell(app: &App, founded: NewFederation) -> Result<Exit, Failure> {
         t!("found-done", name = name.as_str(), site = site.as_str(), m = m, n = n)
             + &format!("\n\n    {id}\n    {federation}\n\n")
     })?;
+
+    say(&match Settings::read(&genesis.policy).0.access {
+        Access::Open => t!("found-open"),
+        Access::NeedToKnow => t!("found-need-to-know"),
+    });
 
     let is_coordinator = |first: &FirstContext| coordinators.keys.contains(&first.public_key);
     for first in &contexts {

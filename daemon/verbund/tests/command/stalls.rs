@@ -1,39 +1,22 @@
 //! Wrong clocks, expired roots and a wide blackout end with the manual's steps, without a recovery.
 //! libfaketime shifts the time that the processes of one test see.
 
-use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
-use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT};
+use verbund_kit::{Process, Said, Site, UserCli, WAIT_TIMEOUT, clock};
 
 use crate::sites::{RAFT, found, join, new_site, site_with_pki, two_sites};
 
 /// Returns a user whose commands and daemons follow [`shift`].
 fn with_shifted_clock() -> UserCli {
     let cli = UserCli::temporary().unwrap();
-    let folders = fs::read_dir("/usr/lib").unwrap().flatten();
-    let mut libraries = folders.map(|folder| folder.path().join("faketime/libfaketimeMT.so.1"));
-    let library = libraries.find(|path| path.exists()).expect("apt install faketime");
-
-    let script = format!(
-        "#!/bin/sh\nexport LD_PRELOAD={library:?} FAKETIME_TIMESTAMP_FILE={:?}\n\
-         export FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1\nexec {:?} \"$@\"\n",
-        cli.path("clock"),
-        cli.command(&[]).get_program()
-    );
-    // Another process writes the program. Children of other tests would keep it open and busy.
-    let (text, program) = (cli.path("shifted.txt"), cli.path("shifted"));
-    fs::write(&text, script).unwrap();
-    Said::of(Command::new("install").args([&text, &program])).unwrap().expect(0);
-
-    shift(&cli, 0);
+    let program = clock::shifted_program(&cli.path("")).unwrap();
     cli.with_binary(program)
 }
 
 fn shift(cli: &UserCli, days: u32) {
-    fs::write(cli.path("clock.new"), format!("+{days}d\n")).unwrap();
-    fs::rename(cli.path("clock.new"), cli.path("clock")).unwrap();
+    clock::shift(&cli.path(""), days).unwrap();
 }
 
 fn call(cli: &UserCli, line: &str) -> Said {

@@ -6,13 +6,13 @@ use verbund_model::phrase::{self};
 
 use verbund_identity::key_id;
 use verbund_model::resource::{
-    Action, Admission, CoordinatorSet, Federation, KeyOwner, Node, NodeStanding, Policy, Proposal,
-    RegisteredKey,
+    Action, Admission, BadSetting, CoordinatorSet, Federation, KeyOwner, Node, NodeStanding,
+    Policy, Proposal, RegisteredKey, Settings,
 };
-use verbund_model::{Accepted, Algorithm, Hash, KeyId, NodeId, PublicKey, Refusal};
+use verbund_model::{Accepted, Algorithm, Document, Hash, KeyId, NodeId, PublicKey, Refusal};
 
 use crate::command_context::{CommandContext, Decision, check_key, conflict, invalid, within};
-use crate::format::{FORMATS_CAN_BE_SKIPPED, RULES, may_follow};
+use crate::format::{FORMATS_CAN_BE_SKIPPED, NEED_TO_KNOW, RULES, may_follow};
 use crate::limits::{MAX_COORDINATORS, MAX_DOCUMENT, MAX_POLICIES};
 use crate::object::label;
 use crate::state::State;
@@ -106,6 +106,10 @@ impl CommandContext<'_> {
         match action {
             Action::SetPolicy { name, document } => {
                 within(phrase::document, document.len() as u64, MAX_DOCUMENT)?;
+                if name.as_str() == Policy::FEDERATION && self.state.format() >= NEED_TO_KNOW {
+                    self.check_settings(document)?;
+                }
+
                 let new = u64::from(self.state.policy(name).is_none());
                 within(
                     phrase::policies,
@@ -135,6 +139,18 @@ impl CommandContext<'_> {
             // Coordinators agree to a directive by signing the directive itself.
             Action::IssueDirective { .. } => Err(conflict(phrase::directives_are_signed())),
         }
+    }
+
+    fn check_settings(&self, document: &Document) -> Result<(), Refusal> {
+        let (settings, bad) = Settings::read(document);
+        if let Some(BadSetting { field, reason }) = bad.into_iter().next() {
+            return Err(Refusal::Invalid { field, reason });
+        }
+
+        let is_top =
+            |name| self.state.organisation(name).is_some_and(|it| it.value.parent.is_none());
+        let other = settings.named_organisations().find(|name| !is_top(name));
+        other.map_or(Ok(()), |name| Err(invalid("document", phrase::budget_of_no_top(name))))
     }
 
     fn check_lost(&self, lost: NodeId) -> Result<(), Refusal> {

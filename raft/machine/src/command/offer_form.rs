@@ -166,7 +166,7 @@ impl State {
         if let Some(name) = &offer.workload {
             let workload = self.living(name)?;
             if workload.organisation != entry.organisation {
-                return Err(conflict(phrase::workload_of_another(name, &workload.organisation)));
+                return Err(conflict(self.foreign_workload(name, &workload.organisation)));
             }
             super::order::check_promises(&entry.name, offer, workload)?;
         }

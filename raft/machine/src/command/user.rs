@@ -53,6 +53,7 @@ impl CommandContext<'_> {
             self.revoke(&key);
         }
         self.delete::<User>(&owner);
+        self.erase_user(organisation, user);
         Ok(self.changed())
     }
 

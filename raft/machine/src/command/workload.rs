@@ -65,6 +65,7 @@ impl CommandContext<'_> {
         self.apply_data_copy(&workload);
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
 
+        self.state.reuse_name(name);
         self.put(workload);
         self.put_ticket(ticket);
         if plan.changed {
@@ -136,6 +137,7 @@ impl CommandContext<'_> {
 
         self.delete::<Workload>(name);
         if self.state.format() >= LAST_OWNERS {
+            self.state.index.usages.count_name(&owner.0, true);
             self.state.tables.last_owners.put(name.clone(), owner);
         }
         self.close_orphaned_order(name);
@@ -156,7 +158,7 @@ impl State {
         match self.find::<Workload>(&workload.name) {
             Some(old) if old.value.organisation != workload.organisation => {
                 let owner = &old.value.organisation;
-                return Err(conflict(phrase::workload_of_another(&workload.name, owner)));
+                return Err(conflict(self.foreign_workload(&workload.name, owner)));
             }
             Some(_) => self.check_guard_change(self.living(&workload.name)?, workload)?,
             // Volumes outlive a workload, and the next workload of that name could mount them.

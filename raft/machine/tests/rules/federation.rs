@@ -23,6 +23,8 @@ pub struct Federation {
     /// The root of each site that requested admission.
     #[allow(dead_code)] // each test binary uses its part
     pub roots: BTreeMap<String, Signer>,
+    /// Each is checked after every command.
+    pub watchers: Vec<crate::support::watcher::Watcher>,
     sessions: BTreeMap<KeyId, (u64, u64)>,
     /// The number of the next sessions.
     session: u64,
@@ -63,6 +65,7 @@ impl Federation {
         let roots = [("nord".to_owned(), founders.root.signer.clone())].into();
         let mut federation = Self {
             roots,
+            watchers: Vec::new(),
             state: State::from_genesis(&genesis.to_bytes()).unwrap(),
             founders,
             ring,
@@ -183,6 +186,7 @@ impl Federation {
             assert!(applied.events.is_empty());
         }
         assert_eq!(self.state.entries(), before.entries() + 1);
+        self.watchers.iter_mut().for_each(|one| one.follow(&self.state, &applied.events));
         applied
     }
 

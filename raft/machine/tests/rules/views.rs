@@ -1,7 +1,7 @@
 //! Resources and events as people see them.
 
 use serde_json::json;
-use verbund_machine::Among;
+use verbund_machine::{Among, Detail, Reader};
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
     Consent, CopyPhase, CopyReport, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject,
@@ -287,7 +287,8 @@ fn indexes_list_exactly_the_matching_resources() {
 
     for state in [&scenario.federation.state, &restored(&scenario.federation.state)] {
         let names = |kind, among, after| -> Vec<String> {
-            state.objects_among(kind, &among, after, 9).iter().map(|one| one.name()).collect()
+            let all = state.list_for(&Reader::Everything, (kind, &among, Detail::Whole), after, 9);
+            all.into_iter().map(|one| one.metadata.name).collect()
         };
 
         assert_eq!(names(Kind::Incident, Among::Open, None), ["w"]);

@@ -54,6 +54,20 @@ sentences! {
     algorithm_retired(key, algorithm, profile) "the key {key} is of algorithm {algorithm}, which version {profile} of the crypto profile does not allow: register another key";
     key_lapsed(key, since) "the coordinator's key {key} lapsed at {since} because nothing was heard of it for a year: it does not return, and the other coordinators put a new one in its place";
 
+    // Need to know, and budgets.
+    this_key() "this key";
+    user_with_any_role(organisation) "a user with any role in organisation {organisation}";
+    user_with_role_at_owner(role) "a user with the role {role} in the responsible organisation";
+    reader_of_everything() "a coordinator, an auditor of a Koordinierungsstelle, or a Plattformbetreiber or auditor of an organisation with a site";
+    name_of_another(name) "another organisation has a workload named {name}; choose another name";
+    names_used_up(organisation, limit) "organisation {organisation} has used its budget of {limit} workload names, including deleted workloads; the coordinators can raise it in the policy federation";
+    storage_used_up(organisation, limit) "organisation {organisation} has used its budget of {limit} MiB for stored resources; delete some, or ask the coordinators to raise it in the policy federation";
+    unknown_setting(known) "unknown setting; the known ones are {known}";
+    setting_among(values) "must be one of {values}";
+    setting_number(most) "must be a whole number from 1 to {most}";
+    budgets_form() "must map * or the name of an organisation to its limits";
+    budget_of_no_top(organisation) "{organisation} is not an organisation without a parent; sub-organisations share the budget of the one above";
+
     // Authors and resources.
     passkey_authors() "passkey authors";
     gateway_authors() "gateway authors";

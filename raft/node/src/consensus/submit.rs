@@ -1,22 +1,25 @@
 //! Writes. An envelope submitted at any node becomes one entry of the log, and its author gets the
 //! outcome.
 
+mod allowance;
 mod batcher;
 mod edge;
 mod forward;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
-use verbund_model::{NodeId, Outcome, Refusal};
+use verbund_identity::Statement;
+use verbund_model::{NodeId, OrgName, Outcome, Refusal};
 use verbund_store::DiskWatch;
 
 use crate::consensus::raft::Raft;
 use crate::local::Local;
 use crate::peers::Peers;
+use allowance::{Allowances, Charge, Demand};
 use batcher::Batcher;
 pub(crate) use edge::Edge;
 #[cfg(feature = "fuzzing")]
@@ -71,6 +74,12 @@ pub enum SubmitError {
     },
     #[error("this node is stopping, so nothing was written")]
     Stopped,
+    /// The author's organisation has used its daily budget, and nothing was written.
+    #[error(
+        "organisation {organisation} has used its budget of {daily_bytes} bytes a day, so nothing was written; the \
+         coordinators can raise it"
+    )]
+    OverBudget { organisation: OrgName, daily_bytes: u64 },
 }
 
 struct Waiting {
@@ -92,6 +101,7 @@ pub(crate) struct Submitter {
     local: Arc<Local>,
     edge: Edge,
     disk: Arc<DiskWatch>,
+    allowances: Arc<Mutex<Allowances>>,
     line: mpsc::Sender<Waiting>,
 }
 
@@ -108,7 +118,7 @@ impl Submitter {
         let local = edge.local.clone();
         let (line, waiting) = mpsc::channel(pending);
         tokio::spawn(Batcher::new(local.clone(), raft, peers).run(waiting));
-        Self { local, edge, disk, line }
+        Self { local, edge, disk, allowances: Arc::default(), line }
     }
 
     /// Checks an envelope and writes it. Returns the outcome once it is applied **at this node**.
@@ -138,17 +148,45 @@ impl Submitter {
     /// Like [`Self::submit`], with a single attempt, for envelopes whose sender repeats them.
     pub(crate) async fn submit_once(&self, envelope: Bytes) -> Result<Submitted, SubmitError> {
         self.check_writable()?;
-        self.edge.check(&envelope).await?;
-        self.append(envelope).await
+        let statement = self.edge.check(&envelope).await?;
+
+        // Charge first, because the author may leave without waiting for the outcome.
+        let charge = self.charge(&statement, envelope.len() as u64)?;
+        let result = self.append(envelope).await;
+        if !matches!(result, Ok(_) | Err(SubmitError::OutcomeUnknown { .. })) {
+            self.allowances().refund(charge);
+        }
+        result
     }
 
-    /// Fails if this node accepts no writes at the moment.
-    pub(crate) fn check_writable(&self) -> Result<(), SubmitError> {
+    /// Charges an envelope to its author. Fails if the disk is low or the budget is used up, unless
+    /// the envelope is urgent.
+    fn charge(&self, statement: &Statement, bytes: u64) -> Result<Charge, SubmitError> {
+        let (state, is_low) = (self.local.published.state(), self.disk.is_low());
+        let demand = Demand::of(&state, statement, bytes, self.local.clock.now());
+        let Some(demand) = demand else { return Ok(Charge::default()) };
+
+        let charge = self.allowances().charge(&demand, is_low, Instant::now());
+        charge.ok_or_else(|| match demand.daily_bytes.filter(|_| !is_low) {
+            Some(daily_bytes) => {
+                SubmitError::OverBudget { organisation: demand.payer.top().clone(), daily_bytes }
+            }
+            None => SubmitError::LowDisk { node: self.local.id },
+        })
+    }
+
+    fn allowances(&self) -> MutexGuard<'_, Allowances> {
+        // After a panic while the lock was held, the counts are still usable.
+        self.allowances.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Fails if this node accepts no writes at all at the moment.
+    fn check_writable(&self) -> Result<(), SubmitError> {
         let node = self.local.id;
         if self.local.alarms.writes_stopped() || self.local.alarms.halted() {
             return Err(SubmitError::WritesStopped { node });
         }
-        if self.disk.is_low() {
+        if self.disk.is_full() {
             return Err(SubmitError::LowDisk { node });
         }
         Ok(())

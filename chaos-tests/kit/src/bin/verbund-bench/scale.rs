@@ -2,6 +2,7 @@
 //! the command line, and the loss and return of its fullest site.
 
 mod idle;
+mod lists;
 mod run;
 mod workload;
 
@@ -34,6 +35,9 @@ pub struct Options {
     /// Seconds for which the last federation idles. Earlier ones idle for a fifth of that.
     #[arg(long, default_value_t = 300, value_parser = value_parser!(u64).range(5..))]
     idle: u64,
+    /// With need-to-know, reads are filtered, and manifests are sealed and compressed.
+    #[arg(long, default_value = "open", value_parser = ["open", "need-to-know"])]
+    access: String,
 }
 
 /// The rows of one size. Each is printed at once, because a large run may not reach its end.
@@ -57,16 +61,19 @@ impl Figures {
 pub async fn measure(options: &Options, directory: &Path) -> Result<Vec<Row>> {
     let Options { sites, clusters, kib, idle, .. } = *options;
     let (sites, clusters) = (usize::from(sites), usize::from(sites) * usize::from(clusters));
+    let access = options.access.as_str();
 
     let mut rows = Vec::new();
     for (number, workloads) in (1..).zip(&options.workloads) {
         let idle = if number == options.workloads.len() { idle } else { idle / 5 };
-        let case =
-            format!("{sites} sites, {clusters} clusters, {workloads} workloads of {kib} KiB");
+        let case = format!(
+            "{sites} sites, {clusters} clusters, {workloads} workloads of {kib} KiB, {access}"
+        );
         println!("\n{case}; idle for {idle} s");
 
         let mut figures = Figures { case, rows: Vec::new() };
-        let mut run = Run::start(directory, sites, clusters, &mut figures).await?;
+        let mut run =
+            Run::start(directory, (sites, clusters), access != "open", &mut figures).await?;
         let measured = run.measure(usize::from(*workloads), kib, idle).await;
         // These may explain a failure.
         run.count_losses()?;

@@ -40,7 +40,7 @@ async fn spec_at(client: &Client, now: &Resource, version: u64) -> Option<serde_
     let from = version.checked_sub(1)?.to_string();
     let kinds = [now.kind];
     let watching = client.watch(&kinds, Some(from), |item| {
-        let Watched::Change(event) = item else { return Ok(true) };
+        let Watched::Change(event) = item else { return Ok(false) };
         if event.index == version && event.resource.metadata.name == now.metadata.name {
             before = Some(event.resource.spec);
             return Ok(false);

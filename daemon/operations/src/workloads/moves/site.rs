@@ -162,15 +162,20 @@ pub async fn follow(
 ) -> Result<(), Failure> {
     let Some(first) = started.values().min().copied() else { return Ok(()) };
     let on_item = |item| {
-        let Watched::Change(event) = item else { return Ok(true) };
-        let name = &event.resource.metadata.name;
-        if started.get(name).is_none_or(|index| event.index < *index) {
+        let (at, mut is_over, resource) = match item {
+            Watched::Change(event) => {
+                (event.index, event.change == Happened::Deleted, event.resource)
+            }
+            Watched::Resource(resource) => (resource.metadata.resource_version, false, *resource),
+            Watched::Live => return Ok(true),
+        };
+        let name = &resource.metadata.name;
+        if started.get(name).is_none_or(|index| at < *index) {
             return Ok(true);
         }
 
-        let mut is_over = event.change == Happened::Deleted;
         if !is_over {
-            let placement = from_resource(&event.resource)?;
+            let placement = from_resource(&resource)?;
             let end = settled(&placement, Goal::Serving);
             each(&placement, end);
             is_over = end.is_some();

@@ -10,3 +10,4 @@
 pub mod build;
 pub mod keys;
 pub mod random;
+pub mod watcher;

@@ -25,10 +25,10 @@ pub(crate) struct Edge {
 }
 
 impl Edge {
-    /// Checks an envelope. If its key is unknown or it conflicts with the state, this node first
+    /// Checks an envelope, and returns its statement. If its key is unknown or it conflicts with the state, this node first
     /// catches up, because either may have changed a moment ago. Fails with
     /// [`SubmitError::Refused`], or if there is no leader to catch up with.
-    pub(crate) async fn check(&self, bytes: &[u8]) -> Result<(), SubmitError> {
+    pub(crate) async fn check(&self, bytes: &[u8]) -> Result<Statement, SubmitError> {
         // Until this node has applied the recovery that began its generation, its state is that of
         // the one before.
         if self.local.published.state().federation().value.generation < self.local.generation {
@@ -36,11 +36,11 @@ impl Edge {
         }
 
         let refusal = match self.judge(&self.local.published.state(), bytes) {
-            Ok(()) => return Ok(()),
+            Ok(statement) => return Ok(statement),
             Err(Refusal::UnknownKey { .. } | Refusal::Conflict { .. }) => {
                 self.reads.linearize().await.map_err(|_| SubmitError::NoLeader)?;
                 match self.judge(&self.local.published.state(), bytes) {
-                    Ok(()) => return Ok(()),
+                    Ok(statement) => return Ok(statement),
                     Err(refusal) => refusal,
                 }
             }
@@ -50,7 +50,7 @@ impl Edge {
         Err(SubmitError::Refused(refusal))
     }
 
-    fn judge(&self, state: &State, bytes: &[u8]) -> Result<(), Refusal> {
+    fn judge(&self, state: &State, bytes: &[u8]) -> Result<Statement, Refusal> {
         let malformed = |reason: String| Refusal::Malformed { reason: Phrase::Text(reason) };
         let envelope = Envelope::from_bytes(bytes).map_err(|e| malformed(e.to_string()))?;
         let statement =
@@ -99,6 +99,7 @@ impl Edge {
             let reason = phrase::unknown_format(format, known);
             return Err(Refusal::Invalid { field: "action.switchOn.format".to_owned(), reason });
         }
-        state.check_lending_early(&key, &statement.command)
+        state.check_lending_early(&key, &statement.command)?;
+        Ok(statement)
     }
 }

@@ -13,7 +13,7 @@ use verbund_kit::{Author, Cluster, Federation, Placements, Settings, Site};
 use verbund_model::resource::CopyRole;
 
 use super::idle::{self, Counters};
-use super::{Figures, KIB, MIB, workload};
+use super::{Figures, KIB, MIB, lists, workload};
 
 /// How long any wait may take before the run fails.
 const BOUND: Duration = Duration::from_secs(600);
@@ -38,11 +38,11 @@ impl<'a> Run<'a> {
     /// Founds a federation below `directory`, in which every organisation may run workloads.
     pub async fn start(
         directory: &Path,
-        sites: usize,
-        clusters: usize,
+        (sites, clusters): (usize, usize),
+        need_to_know: bool,
         figures: &'a mut Figures,
     ) -> Result<Self> {
-        let settings = Settings { timings: "standard", ..Settings::default() };
+        let settings = Settings { timings: "standard", need_to_know, ..Settings::default() };
         let (mut federation, start) =
             (Federation::found(settings, Some(directory)).await?, Instant::now());
         federation.grow(sites).await?;
@@ -69,7 +69,18 @@ impl<'a> Run<'a> {
         }
         federation.simulate_many(clusters).await?;
 
-        Ok(Self { watcher: federation.new_operator("bench")?, federation, workloads: 0, figures })
+        let watcher = federation.new_user("bench")?;
+        federation.cli.run(&[
+            "--context",
+            "s1",
+            "create",
+            "role",
+            "bench",
+            "auditor",
+            "--org",
+            "o1",
+        ])?;
+        Ok(Self { watcher, federation, workloads: 0, figures })
     }
 
     pub async fn measure(&mut self, workloads: usize, kib: usize, idle: u64) -> Result<()> {
@@ -84,6 +95,7 @@ impl<'a> Run<'a> {
         idle::measure(&mut self.federation, idle, self.figures).await?;
         self.command("status")?;
         self.command("get workloads")?;
+        lists::measure(&self.federation, &self.watcher, self.figures).await?;
 
         self.lose_fullest_site().await
     }

@@ -1,0 +1,85 @@
+//! What coordinators must know before they change the policy `federation`.
+
+use std::collections::BTreeSet;
+
+use verbund_client::Client;
+use verbund_client::failure::Failure;
+use verbund_errors::phrase;
+use verbund_machine::format::NEED_TO_KNOW;
+use verbund_machine::reader::oversees;
+use verbund_model::resource::{
+    Access, BadSetting, Organisation, Policy, RoleBinding, Settings, Site, User, UserRole,
+};
+use verbund_model::view::Kind;
+use verbund_model::{Document, OrgName};
+use verbund_texts::{listed, t};
+
+use crate::cache::lists::Lists as _;
+
+/// Users of one organisation that a note names.
+const NAMED: usize = 20;
+
+/// Returns the settings in a document of the policy `federation`. Fails if one is invalid.
+pub fn settings(document: &Document) -> Result<Settings, Failure> {
+    let (settings, bad) = Settings::read(document);
+    let line = |BadSetting { field, reason }: &BadSetting| format!("{field}: {}", phrase(reason));
+
+    let lines: Vec<String> = bad.iter().map(line).collect();
+    if lines.is_empty() { Ok(settings) } else { Err(Failure::usage(lines.join("\n  "))) }
+}
+
+/// Returns the effects of a new document of the policy `federation`, or of its deletion. Fails if a
+/// setting is invalid, or would not count in the present log format.
+pub async fn notes(client: &Client, document: Option<&Document>) -> Result<Vec<String>, Failure> {
+    let new = document.map(settings).transpose()?.unwrap_or_default();
+    if !client.has_format(NEED_TO_KNOW).await? {
+        let too_early = Failure::new(t!("access-needs-format", format = NEED_TO_KNOW))
+            .remedy(t!("client-format-remedy"));
+        return if new == Settings::default() { Ok(Vec::new()) } else { Err(too_early) };
+    }
+
+    let old = client.named::<Policy>(Kind::Policy, Policy::FEDERATION).await?;
+    let old = old.map(|policy| Settings::read(&policy.document).0).unwrap_or_default();
+
+    let mut notes = match (old.access, new.access) {
+        (Access::Open, Access::NeedToKnow) => losers(client).await?,
+        (Access::NeedToKnow, Access::Open) => vec![t!("access-opens")],
+        _ => Vec::new(),
+    };
+    notes.extend(match new.keep_days {
+        days if days == old.keep_days => None,
+        Some(days) => Some(t!("access-keep-days", days = days)),
+        None => Some(t!("access-keeps-all")),
+    });
+    Ok(notes)
+}
+
+/// Names the users who would no longer see everything.
+async fn losers(client: &Client) -> Result<Vec<String>, Failure> {
+    let (organisations, sites, users, bindings) = tokio::try_join!(
+        client.all_typed::<Organisation>(Kind::Organisation),
+        client.all_typed::<Site>(Kind::Site),
+        client.all_typed::<User>(Kind::User),
+        client.all_typed::<RoleBinding>(Kind::RoleBinding),
+    )?;
+    let members = sites.iter().filter(|site| site.standing.is_member());
+    let with_site: BTreeSet<&OrgName> = members.map(|site| &site.organisation).collect();
+    let bound: BTreeSet<_> =
+        bindings.iter().map(|one| (&one.organisation, &one.user, one.role)).collect();
+
+    let mut notes = vec![t!("access-restricts")];
+    for organisation in organisations.iter().filter(|one| one.standing.is_member()) {
+        let name = &organisation.name;
+        let own = users.iter().filter(|user| user.organisation == *name).map(|user| &user.id);
+        let losers = own.filter(|user| {
+            let roles =
+                UserRole::ALL.into_iter().filter(|role| bound.contains(&(name, user, *role)));
+            !oversees(organisation, &roles.collect(), || with_site.contains(name))
+        });
+
+        let losers: Vec<&str> = losers.map(|user| user.as_str()).collect();
+        let named = losers.iter().copied().take(NAMED).chain((losers.len() > NAMED).then_some("…"));
+        notes.extend((!losers.is_empty()).then(|| format!("  {name}: {}", listed(named))));
+    }
+    Ok(notes)
+}
