@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
-    Amounts, ApiKind, Data, DataCopy, DatabaseCheck, FenceLevel, KindNames, Lag, Mode, Postgres,
-    Replication, StoredObject, Stuck, WalEnd, WorkloadSpec,
+    Amounts, ApiKind, Bundle, Data, DataCopy, DatabaseCheck, FenceLevel, KindNames, Lag, Mode,
+    Postgres, Replication, StoredObject, Stuck, WalEnd, WorkloadSpec,
 };
 use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
@@ -52,7 +52,8 @@ pub struct DesiredCopy {
     #[serde(default)]
     pub secrets: Arc<[DesiredSecret]>,
     /// Further objects to apply. They were sealed, and are unencrypted here. Each value is a JSON
-    /// list of Kubernetes documents.
+    /// list of Kubernetes documents. A bundle has an entry without values, because its objects are
+    /// in `manifests`.
     #[serde(default)]
     pub sealed_manifests: Arc<[DesiredSecret]>,
     /// The resources that it may use.
@@ -189,6 +190,12 @@ impl DesiredCopy {
     #[must_use]
     pub fn has_manifests(&self) -> bool {
         !self.manifests.is_empty() || !self.sealed_manifests.is_empty()
+    }
+
+    /// Returns the bundle from which its manifests come. If that is closed, it has none.
+    #[must_use]
+    pub fn bundle(&self) -> Option<&DesiredSecret> {
+        self.sealed_manifests.iter().find(|one| Bundle::is_name(one.name.as_str()))
     }
 
     /// Returns the size of its manifests and secrets.

@@ -12,7 +12,7 @@ use verbund_model::ClusterName;
 use verbund_model::resource::Workload;
 
 pub use self::pod::add_claims;
-use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, DesiredSecret};
 use crate::facts::Facts;
 use crate::manifest::Unfit;
 use crate::object::{Object, ObjectKey};
@@ -91,7 +91,7 @@ impl ServerDryRun {
             stop_budget: spec.stop_budget,
             manifests: spec.manifests.clone().into(),
             secrets: there.map(|copy| copy.secrets.clone()).unwrap_or_default(),
-            sealed_manifests: there.map(|copy| copy.sealed_manifests.clone()).unwrap_or_default(),
+            sealed_manifests: there.into_iter().flat_map(beside_bundle).collect(),
             amounts: spec.requirements.amounts.clone(),
             pod_security: Level::of(&spec.requirements.labels),
             release: None,
@@ -99,6 +99,11 @@ impl ServerDryRun {
             excluded: there.and_then(|copy| copy.excluded.clone()),
         }
     }
+}
+
+/// Returns the sealed manifests of a copy without its bundle, which the tried manifests replace.
+fn beside_bundle(copy: &DesiredCopy) -> impl Iterator<Item = DesiredSecret> {
+    copy.sealed_manifests.iter().filter(|one| Some(*one) != copy.bundle()).cloned()
 }
 
 /// The end of the reason while the namespace of an earlier dry run still exists. Clients then ask

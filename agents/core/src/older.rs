@@ -99,6 +99,12 @@ pub fn protect(copy: &DesiredCopy) -> Option<DesiredCopy> {
         return Some(DesiredCopy { role: DesiredRole::Gone { deleted: false }, ..copy });
     }
 
+    // It would also write the names of sealed objects to the log.
+    if let Some(name) = copy.bundle().map(|bundle| bundle.name.clone()) {
+        let copy = DesiredCopy { manifests: [].into(), ..copy };
+        return Some(copy.closed(name, "this agent is too old for bundles; update it"));
+    }
+
     let name = Data::sealed_name(Data::FILES_KEY)?;
     if !level.is_restricted() {
         let reason = "this agent is too old for requirements.podSecurity; update it";

@@ -21,6 +21,9 @@ use crate::pods;
 /// requiring the label.
 pub const LABEL: &str = "verbund.de/pod-security";
 
+/// Part of the message in `deploy/kubernetes/admission.yaml` for a cluster without that label.
+pub const LEVEL_REFUSED: &str = "does not allow the Pod Security level baseline";
+
 /// The minor versions of Kubernetes 1 whose rules are known. Later ones count as the last.
 pub const VERSIONS: RangeInclusive<u16> = 30..=37;
 

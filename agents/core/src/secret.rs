@@ -11,7 +11,8 @@ use verbund_model::resource::ApiKind;
 
 use crate::desired::{DesiredCopy, DesiredSecret, SecretContent, SecretText};
 use crate::object::{Object, ObjectKey, Origin, owner};
-use crate::{copied, names};
+use crate::pod_security::LEVEL_REFUSED;
+use crate::{copied, hooks, names};
 
 /// The text that replaces a secret value.
 const HIDDEN: &str = "<not shown>";
@@ -216,6 +217,21 @@ pub fn tellable(text: &str, copy: &DesiredCopy) -> String {
         .filter_map(Value::as_str);
     let copied = copied::values(copy);
     without(redact(text, &copy.secrets), values.chain(copied.iter().map(String::as_str)))
+}
+
+/// Returns a copy's reason for the log, which every site reads. That of a bundle keeps only its
+/// class, because it names and quotes objects.
+#[must_use]
+pub fn for_log(reason: &str, copy: &DesiredCopy) -> String {
+    const HINT: &str = "its owner sees the reason with \"verbund describe workload\"";
+
+    let Some(bundle) = copy.bundle() else { return reason.to_owned() };
+    match &bundle.content {
+        SecretContent::Closed { reason } => format!("cannot open {}: {reason}", bundle.name),
+        _ if reason.starts_with(hooks::FAILED) => format!("{}has failed; {HINT}", hooks::FAILED),
+        _ if reason.contains(LEVEL_REFUSED) => format!("the cluster {LEVEL_REFUSED}"),
+        _ => format!("its manifests are sealed; {HINT}"),
+    }
 }
 
 /// Removes all values of the secrets from a text, in plain text and as base64.

@@ -15,9 +15,8 @@ use verbund_lease::Renewal;
 use verbund_model::{ClusterName, Outcome, WorkloadName};
 
 use crate::AgentAnswer;
-use crate::MAX_MESSAGE;
 use crate::dial::Dialled;
-use crate::message::{AgentTask, MEASURE};
+use crate::message::{AgentTask, LARGE, MEASURE};
 use crate::message::{Certified, NOT_NOW, OpenSession, Sessions};
 use crate::proto::agent_client::AgentClient;
 use crate::proto::{
@@ -25,6 +24,7 @@ use crate::proto::{
     ask_reply, renew_reply, watch_message,
 };
 use crate::service::RenewalMessage;
+use crate::{MAX_MESSAGE, MAX_TO_AGENT};
 use serde::Serialize;
 use verbund_rules::Measurement;
 
@@ -32,8 +32,18 @@ use verbund_rules::Measurement;
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The questions that this agent answers, besides those that every agent answers.
-const KNOWN: [&str; 9] =
-    ["data", "stored", "clear", "clearObjects", "dryRun", "rollout", "pods", "proof", MEASURE];
+const KNOWN: [&str; 10] = [
+    "data",
+    "stored",
+    "clear",
+    "clearObjects",
+    "dryRun",
+    "rollout",
+    "pods",
+    "proof",
+    MEASURE,
+    LARGE,
+];
 
 /// Why a call to the daemon failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -90,7 +100,7 @@ pub struct Link {
 impl Link {
     #[must_use]
     pub fn new(dialled: Dialled) -> Self {
-        let client = AgentClient::new(dialled.channel).max_decoding_message_size(MAX_MESSAGE);
+        let client = AgentClient::new(dialled.channel).max_decoding_message_size(MAX_TO_AGENT);
         Self { client: client.max_encoding_message_size(MAX_MESSAGE), attempts: dialled.attempts }
     }
 

@@ -30,8 +30,11 @@ pub use server::{QueryError, Questions, serve};
 pub use service::{AgentService, AgentServiceError, RenewalMessage, RenewalMessages};
 pub use verbund_agent_core::{AgentAnswer, Question};
 
-/// Maximum size of a message in bytes. A copy has 256 KiB of manifests, and 1 MiB of secrets that
-/// grow by a third as base64.
+/// Maximum size of a message from an agent, in bytes.
 pub const MAX_MESSAGE: usize = 4 * 1024 * 1024;
+
+/// Maximum size of a message to an agent, in bytes. A copy has 8 MiB of manifests, and 1 MiB of
+/// secrets that grow by a third as base64.
+pub const MAX_TO_AGENT: usize = 16 * 1024 * 1024;
 /// Maximum number of workloads that an agent may name when it starts a watch.
 pub const MAX_HAVE: usize = 100_000;

@@ -30,7 +30,7 @@ use crate::proto::{
     SessionRequest, SubmitReply, SubmitRequest, WatchMessage, WatchRequest, renew_reply,
 };
 use crate::service::{AgentService, AgentServiceError, RenewalMessage};
-use crate::{MAX_HAVE, MAX_MESSAGE};
+use crate::{MAX_HAVE, MAX_MESSAGE, MAX_TO_AGENT};
 
 pub use workload_query::{QueryError, Questions};
 
@@ -57,7 +57,7 @@ where
 {
     let agents = AgentServer::new(Agents { service, own, questions })
         .max_decoding_message_size(MAX_MESSAGE)
-        .max_encoding_message_size(MAX_MESSAGE);
+        .max_encoding_message_size(MAX_TO_AGENT);
 
     Server::builder()
         .http2_keepalive_interval(Some(PING_INTERVAL))

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::Instant;
+use verbund_agent_core::secret::for_log;
 use verbund_agent_core::{DesiredCopy, DesiredRole};
 use verbund_model::resource::{
     CopyPhase, CopyReport, DataReport, DatabaseReport, LeaseLoss, Observation, ObservationUpdate,
@@ -45,6 +46,8 @@ pub(crate) struct Outbox {
 struct Inner {
     phases: BTreeMap<WorkloadName, (u64, CopyPhase)>,
     reported: BTreeMap<WorkloadName, (u64, CopyPhase)>,
+    /// The last phase of each copy, before the reason of a bundle was removed from it.
+    own: BTreeMap<WorkloadName, (u64, CopyPhase)>,
     /// The stops for lack of a lease that the next report of each copy must name, and those that
     /// a report has named.
     losses: BTreeMap<WorkloadName, LeaseLoss>,
@@ -130,7 +133,16 @@ impl Outbox {
             *reason = printable(reason);
         }
 
+        let own = (epoch, phase.clone());
+        if let CopyPhase::Starting { reason } | CopyPhase::Failed { reason } = &mut phase
+            && let Some(desired) = self.shared.desired()
+            && let Some(copy) = desired.workloads.get(workload)
+        {
+            *reason = printable(&for_log(reason, copy));
+        }
+
         let mut inner = self.inner();
+        inner.own.insert(workload.clone(), own);
         let now = (epoch, phase);
         if inner.reported.get(workload) == Some(&now) && !inner.losses.contains_key(workload) {
             inner.phases.remove(workload);
@@ -149,10 +161,10 @@ impl Outbox {
         }
     }
 
-    /// Returns the last known phase of a copy.
+    /// Returns the last known phase of a copy, with its whole reason.
     pub(crate) fn phase_of(&self, workload: &WorkloadName, epoch: u64) -> Option<CopyPhase> {
         let inner = self.inner();
-        let (of, phase) = inner.phases.get(workload).or_else(|| inner.reported.get(workload))?;
+        let (of, phase) = inner.own.get(workload)?;
         (*of == epoch).then(|| phase.clone())
     }
 
@@ -217,6 +229,7 @@ impl Outbox {
     pub(crate) fn keep(&self, names: &BTreeSet<WorkloadName>) {
         let mut inner = self.inner();
         inner.reported.retain(|name, _| names.contains(name));
+        inner.own.retain(|name, _| names.contains(name));
         inner.losses.retain(|name, _| names.contains(name));
         inner.reported_losses.retain(|name, _| names.contains(name));
         inner.signed.retain(|name, _| names.contains(name));

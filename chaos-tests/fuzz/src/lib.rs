@@ -8,6 +8,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a panic is a finding")]
 
+mod bundles;
 mod charts;
 mod dns;
 mod drafts;
@@ -61,6 +62,7 @@ pub const TARGETS: &[(&str, Create)] = &[
     ("scanner-output", rules::scans),
     ("draft", drafts::target),
     ("chart-file", charts::target),
+    ("bundle", bundles::target),
 ];
 
 impl Target {

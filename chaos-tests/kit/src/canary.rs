@@ -31,7 +31,12 @@ impl Canary {
     /// Returns a canary for a known text.
     #[must_use]
     pub fn of(value: String) -> Self {
-        let bytes = value.as_bytes();
+        Self { patterns: Self::of_bytes(value.as_bytes()).patterns, value }
+    }
+
+    /// Returns a canary for bytes that are not a text. Its `value` is empty.
+    #[must_use]
+    pub fn of_bytes(bytes: &[u8]) -> Self {
         let mut patterns = vec![
             bytes.to_vec(),
             HEXLOWER.encode(bytes).into_bytes(),
@@ -52,7 +57,7 @@ impl Canary {
 
         patterns.sort();
         patterns.dedup();
-        Self { value, patterns }
+        Self { value: String::new(), patterns }
     }
 
     fn is_in(&self, bytes: &[u8]) -> bool {

@@ -26,7 +26,7 @@ use verbund_model::{
 
 use crate::language::Localised;
 use crate::status::{Notice, Status};
-use crate::wire::{ReportAnswer, ReportQuery};
+use crate::wire::{BundleQuery, OwnBundle, ReportAnswer, ReportQuery};
 
 pub use directives::{
     Awaited, DirectiveView, Drawn, LogEndView, SeenHead, TakeError, WantedExclusion,
@@ -101,6 +101,14 @@ pub trait Federation: Send + Sync + 'static {
         query: ReportQuery,
         by: AskedBy,
     ) -> impl Future<Output = Result<(SiteName, Result<ReportAnswer, NoAnswer>), Refusal>> + Send;
+
+    /// Asks the recipients of a bundle for its key. Returns the answer of one, with the name of its
+    /// site. Fails if the workload has no such bundle, or if the caller may not read it.
+    fn ask_bundle(
+        &self,
+        query: BundleQuery,
+        by: AskedBy,
+    ) -> impl Future<Output = Result<(SiteName, Result<OwnBundle, NoAnswer>), Refusal>> + Send;
 
     /// Returns which log formats are enabled, and which ones each node supports. Asks all nodes.
     fn formats(&self) -> impl Future<Output = Formats> + Send;

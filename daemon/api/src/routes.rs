@@ -71,6 +71,7 @@ pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
         .route("/v1/workloads/{name}/dry-run", post(asked::dry_run::<F>))
         .route("/v1/workloads/{name}/proof", post(asked::prove::<F>))
         .route("/v1/reports", post(asked::report::<F>))
+        .route("/v1/bundles", post(asked::bundle::<F>))
         .route("/v1/audit/export", get(audit::export::<F>))
         .route("/v1/watch", get(watch::watch::<F>))
         .route("/v1/{kind}", get(resources::list::<F>))
@@ -118,6 +119,7 @@ pub fn describe(to: &mut Description) {
     asked::describe_dry_run(to);
     asked::describe_proof(to);
     asked::describe_report(to);
+    asked::describe_bundle(to);
 
     audit::describe(to);
     watch::describe(to);

@@ -8,10 +8,11 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 use verbund_agent_core::Question;
 use verbund_identity::{AskedBy, LoginRequest};
-use verbund_model::resource::{CopyRole, EvidenceSubject, Millis};
+use verbund_model::resource::{CopyRole, Der, EvidenceSubject, Millis};
 use verbund_model::view::Kind;
 use verbund_model::{
-    ClusterName, Document, FederationId, KeyId, Outcome, Refusal, SiteName, WorkloadName,
+    ClusterName, Document, FederationId, KeyId, Outcome, PublicKey, Refusal, SecretName, SiteName,
+    WorkloadName,
 };
 
 use crate::port::SessionInfo;
@@ -124,6 +125,50 @@ pub struct ReportAnswer {
     pub partial: bool,
     /// The reason why the site or the agent did not answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed: Option<CopyFailed>,
+}
+
+/// The most bytes of a workload in a dry run. A question between nodes has at most 512 KiB.
+pub const MAX_DRY_RUN: usize = 480 * 1024;
+
+/// An owner's request for the bundle of its workload.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct BundleQuery {
+    /// Name of the workload.
+    pub workload: WorkloadName,
+    /// Name of the workload's present bundle.
+    pub bundle: SecretName,
+    /// A sealing key (P-384) that the caller has created for this request.
+    pub key: PublicKey,
+}
+
+impl BundleQuery {
+    /// Returns the bytes that the caller signs. No other question has these bytes.
+    #[must_use]
+    pub fn bytes(&self) -> Vec<u8> {
+        // Serialising strings cannot fail.
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+}
+
+/// A bundle that only the caller can open.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OwnBundle {
+    /// The bundle's key, sealed for the caller's (HPKE, RFC 9180).
+    pub key: Der,
+    /// The encrypted manifests.
+    pub ciphertext: Der,
+}
+
+/// The answer to a request for a bundle.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BundleAnswer {
+    /// The bundle. `null` if no recipient has opened its key.
+    pub found: Option<OwnBundle>,
+    /// The reason of a recipient that has not opened the key.
     pub failed: Option<CopyFailed>,
 }
 

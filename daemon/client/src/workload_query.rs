@@ -11,7 +11,8 @@ use serde::de::DeserializeOwned;
 use verbund_agent_core::{LogQuery, Question};
 use verbund_api::ProblemKind;
 use verbund_api::wire::{
-    Answers, ReportAnswer, ReportQuery, VERBUND_ASKED, question_bytes, write_asked,
+    Answers, BundleAnswer, BundleQuery, ReportAnswer, ReportQuery, VERBUND_ASKED, question_bytes,
+    write_asked,
 };
 use verbund_identity::{AskedBy, LoginRequest};
 use verbund_keys::{Signer as _, SoftwareKey};
@@ -64,6 +65,16 @@ impl Client {
         query: &ReportQuery,
     ) -> Result<Result<ReportAnswer, ApiError>, Failure> {
         let (path, signed) = ("/v1/reports".to_owned(), query.bytes());
+        let body = signed.clone().into();
+        self.ask_signed(&SignedRequest { method: Method::POST, path, body, signed }).await
+    }
+
+    /// Returns the bundle of a workload. The inner result fails if the site refused.
+    pub async fn bundle(
+        &self,
+        query: &BundleQuery,
+    ) -> Result<Result<BundleAnswer, ApiError>, Failure> {
+        let (path, signed) = ("/v1/bundles".to_owned(), query.bytes());
         let body = signed.clone().into();
         self.ask_signed(&SignedRequest { method: Method::POST, path, body, signed }).await
     }

@@ -74,7 +74,7 @@ impl Search {
         for name in concerned.iter().filter(|name| !due.contains(*name) && !left.contains(name)) {
             self.concerned.remove(name);
         }
-        due.into_iter().collect()
+        due.into_iter().filter(|name| !state.awaits_resealing(name, now)).collect()
     }
 
     /// Adjusts the number of changed workloads in the next step to the duration of the last one. A

@@ -1,5 +1,6 @@
 //! The state of the federation, and what in it needs attention.
 
+mod bundles;
 mod causes;
 mod decisions;
 mod explained;

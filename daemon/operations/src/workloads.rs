@@ -3,6 +3,7 @@
 
 pub mod alerts;
 pub mod apply;
+pub mod bundle;
 pub mod classes;
 pub mod cluster;
 pub mod connections;

@@ -1,5 +1,6 @@
 //! The service for the agents of this site's clusters, behind `verbund-agent-link`.
 
+mod bundles;
 mod certify;
 mod desired;
 mod opened;
@@ -26,7 +27,7 @@ use verbund_model::{ClusterName, Outcome, SiteName, WorkloadName};
 use verbund_node::{NodeHandle, SubmitError};
 
 use desired::Copies;
-use secrets::SecretOpener;
+pub use secrets::SecretOpener;
 
 /// Delay before an agent gets a new desired state. Log entries come in bursts, which this combines.
 const BATCH_DELAY: Duration = Duration::from_millis(50);

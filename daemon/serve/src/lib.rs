@@ -189,7 +189,8 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let measurer = Measurer::new(&started, config, questions.clone(), author, image_keys);
     endless.spawn(measurer.clone().run());
     let Enrolment { node, site, .. } = &started.enrolment;
-    let inquirer = Inquirer::new(&started.node, *node, site.clone(), questions, measurer);
+    let opening = agents::SecretOpener::new(started.keys.clone(), site.clone());
+    let inquirer = Inquirer::new(&started.node, *node, site.clone(), questions, measurer, opening);
     let shutdown = CancellationToken::new();
     spawn_services(config, &started, inquirer, admin, metrics, &stop, &shutdown, &mut tasks)?;
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;

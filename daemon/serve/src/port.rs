@@ -14,7 +14,7 @@ use verbund_api::port::{
     SignedQuestion, StateReader, SubmitError, Submitted, TakeError, View, WatchError,
     WatchInterrupted, WatchItem, WatchResult,
 };
-use verbund_api::wire::{ReportAnswer, ReportQuery};
+use verbund_api::wire::{BundleQuery, OwnBundle, ReportAnswer, ReportQuery};
 use verbund_config::Config;
 use verbund_identity::asked::ASKING_LIFETIME;
 use verbund_identity::{AskedBy, SignatureVerifier, SpiffeId, Subject};
@@ -222,6 +222,14 @@ impl Federation for Port {
         by: AskedBy,
     ) -> Result<(SiteName, Result<ReportAnswer, NoAnswer>), Refusal> {
         self.inquirer.report(query, by).await
+    }
+
+    async fn ask_bundle(
+        &self,
+        query: BundleQuery,
+        by: AskedBy,
+    ) -> Result<(SiteName, Result<OwnBundle, NoAnswer>), Refusal> {
+        self.inquirer.bundle(query, by).await
     }
 
     async fn formats(&self) -> Formats {

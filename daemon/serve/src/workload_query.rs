@@ -7,6 +7,7 @@
 //! them.
 
 pub(crate) mod authorise;
+mod bundles;
 mod reports;
 
 use std::sync::Arc;
@@ -20,7 +21,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_agent_link::{AgentAnswer, QueryError, Question, Questions};
 use verbund_api::port::{CopyAnswer, Formats, NoAnswer, NodeFormat, SignedQuestion};
-use verbund_api::wire::ReportQuery;
+use verbund_api::wire::{BundleQuery, ReportQuery};
 use verbund_identity::AskedBy;
 use verbund_machine::{FORMAT, State};
 use verbund_model::phrase::{self, Phrase};
@@ -29,6 +30,7 @@ use verbund_model::view::Kind;
 use verbund_model::{ClusterName, NodeId, Refusal, SiteName};
 use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
 
+use crate::agents::SecretOpener;
 use crate::rules::Measurer;
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
@@ -54,6 +56,8 @@ enum OfNode {
     KnownFormat {},
     /// Asks for a report on behalf of a user.
     Report { query: ReportQuery, by: Box<AskedBy> },
+    /// Asks for the key of a bundle on behalf of its owner. The key has existed since `index`.
+    BundleKey { query: BundleQuery, by: Box<AskedBy>, index: u64 },
 }
 
 /// A node's answer.
@@ -102,6 +106,7 @@ struct Inner {
     site: SiteName,
     questions: Questions,
     measurer: Measurer,
+    opening: SecretOpener,
 }
 
 impl Inquirer {
@@ -112,8 +117,9 @@ impl Inquirer {
         site: SiteName,
         questions: Questions,
         measurer: Measurer,
+        opening: SecretOpener,
     ) -> Self {
-        Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer }))
+        Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer, opening }))
     }
 
     /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters,
@@ -279,7 +285,15 @@ impl Inquirer {
                 "user requested removal of the data that a copy left on a cluster");
         }
 
-        self.0.questions.ask(cluster, question).await.map_or_else(Said::from, Said::Found)
+        let opened = match self.open_dry_run(&state, question) {
+            Ok(opened) => opened,
+            Err(reason) => return Said::Failed { reason },
+        };
+        self.0
+            .questions
+            .ask(cluster, opened.as_ref().unwrap_or(question))
+            .await
+            .map_or_else(Said::from, Said::Found)
     }
 }
 
@@ -309,6 +323,9 @@ impl Inquiries for Inquirer {
                 Ok(OfNode::KnownFormat {}) => return json(&FORMAT),
                 Ok(OfNode::Report { query, by }) => {
                     return json(&inquirer.own_report(&query, &by).await);
+                }
+                Ok(OfNode::BundleKey { query, by, index }) => {
+                    return json(&inquirer.own_bundle_key(&query, &by, index).await);
                 }
                 Err(_) => {}
             }

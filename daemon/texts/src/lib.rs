@@ -47,6 +47,7 @@ files!(
     "apply.ftl",
     "audit.ftl",
     "backup.ftl",
+    "bundles.ftl",
     "catalogue.ftl",
     "check.ftl",
     "checklist.ftl",

@@ -137,7 +137,9 @@ fn screen(
     let local_claims = stored.local_claims.iter().take(SHOWN).map(|one| one.text());
     let more = stored.local_claims.len().saturating_sub(SHOWN);
     let more = (more > 0).then(|| t!("data-local-more", count = more));
-    for note in status.notes.iter().map(notice).chain(local_claims).chain(more) {
+    for note in
+        status.notes.iter().map(notice).chain(local_claims).chain(more).chain(stored.plain_note())
+    {
         text += &format!("  {} {note}\n", paint.paint(Tone::Faint, "·"));
     }
 

@@ -112,6 +112,7 @@ fn replacement(secret: &SecretOutline, source: &Source) -> String {
     let workload = secret.workload.as_str();
     match source {
         Source::Given => t!("checklist-secret-given"),
+        Source::Bundle => t!("bundle-exposed", workload = workload),
         Source::Generated => t!("checklist-secret-generated"),
         Source::Authority if secret.delegated => t!("checklist-secret-authority"),
         Source::Manifests | Source::Authority => t!("checklist-secret-manifests"),

@@ -86,7 +86,8 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
         table.row(vec![t!("workload-maintenance"), row]);
     }
 
-    table.row(vec![t!("workload-manifests"), spec.manifests.len().to_string()]);
+    let count = spec.manifests.len().to_string();
+    table.row(vec![t!("workload-manifests"), spec.bundle().map_or(count, |_| t!("bundle-in-use"))]);
     if !spec.sealed_manifests.is_empty() {
         table.row(vec![t!("workload-sealed-manifests"), listed(&spec.sealed_manifests)]);
     }

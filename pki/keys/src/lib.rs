@@ -14,6 +14,7 @@
 //! bundle and `verbund-tls` make those), or a function that writes a private key unencrypted.
 
 mod author;
+pub mod bundle;
 pub mod certificate;
 pub mod custody;
 pub mod files;

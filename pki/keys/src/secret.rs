@@ -172,7 +172,7 @@ fn open_values(
         .ok_or(OpenSecretError::Values)
 }
 
-fn cipher(key: &[u8]) -> Option<LessSafeKey> {
+pub(crate) fn cipher(key: &[u8]) -> Option<LessSafeKey> {
     UnboundKey::new(&AES_256_GCM, key).ok().map(LessSafeKey::new)
 }
 

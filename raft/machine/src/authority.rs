@@ -206,6 +206,9 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         C::ApplyWorkload { organisation, .. } => {
             Needed::Role(Softwarebetreiber, Scope::Organisation(organisation))
         }
+        C::UploadBundle(part) => {
+            Needed::Role(Softwarebetreiber, Scope::Organisation(&part.organisation))
+        }
         C::DeleteWorkload { name } if is_orphaned(state, name) => Needed::Coordinator,
         // The secrets of a deleted workload stay with its kept data.
         C::DeleteSecret { workload, .. } if state.index.secrets.count(workload) > 0 => {

@@ -4,6 +4,7 @@ mod absence;
 mod administrator;
 mod admission;
 mod appointment;
+mod bundle;
 mod catalogue;
 mod cluster;
 mod consent;
@@ -61,6 +62,8 @@ mod workload;
 mod workload_form;
 
 pub(crate) use absence::AwayPeriod;
+pub(crate) use bundle::{Part, Upload};
+pub use bundle::{check_bundled, declare_bundle};
 pub use catalogue::{offer_digest, offer_of};
 pub(crate) use incident::is_about_vulnerability;
 pub use incident::is_from_person;

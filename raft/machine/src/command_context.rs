@@ -84,6 +84,7 @@ impl CommandContext<'_> {
         self.settle_last_places();
         self.settle_incidents();
         self.settle_meters();
+        self.settle_bundles();
         Ok(accepted)
     }
 
@@ -234,6 +235,7 @@ impl CommandContext<'_> {
                 self.reseal_secret(site, workload, name, *revision, recipients)
             }
             C::DeleteSecret { workload, name } => self.delete_secret(workload, name),
+            C::UploadBundle(part) => self.upload_bundle(part),
             C::Failover { workload, to, accept_loss } => {
                 self.failover(workload, to.as_ref(), *accept_loss)
             }

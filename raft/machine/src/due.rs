@@ -18,8 +18,12 @@ use verbund_model::resource::{
 use verbund_model::{ClusterName, OrgName, SiteName, WorkloadName};
 use verbund_planner::{Request, would_change};
 
+use crate::format::BUNDLES;
 use crate::plans::dry_ticket;
 use crate::state::State;
+
+/// How long a site has to seal its secrets again after it has replaced its key.
+const RESEALING_TIME: Millis = 60_000;
 
 impl State {
     /// Returns true if replanning the workload at `now` would change anything. Runs the planner.
@@ -54,6 +58,22 @@ impl State {
             .map(|(request, _)| request.workload)
             .filter(|name| self.is_due(name, now))
             .collect()
+    }
+
+    /// Returns true if a site with a copy has just replaced its sealing key, and has not sealed the
+    /// workload's secrets for the new one yet. Replanning now would move the copy away.
+    #[must_use]
+    pub fn awaits_resealing(&self, name: &WorkloadName, now: Millis) -> bool {
+        let copies = self.placement(name).into_iter().flat_map(|held| &held.value.copies);
+        let sites = copies.filter_map(|copy| self.site(&self.cluster(&copy.cluster)?.value.site));
+        let mut recent = sites.filter(|site| now < site.changed.saturating_add(RESEALING_TIME));
+
+        self.format() >= BUNDLES
+            && recent.any(|site| {
+                let sealed = self.secrets_of(name).map(|secret| &secret.value.sealed);
+                let mut keys = sealed.filter_map(|sealed| sealed.recipients.get(&site.value.name));
+                keys.any(|recipient| recipient.key != site.value.sealing_key)
+            })
     }
 
     /// Returns the workloads that verdicts have yet to plan, batch by batch.

@@ -51,6 +51,10 @@ pub const REPAIRS: u32 = 8;
 /// From this format on, workloads have [higher limits](crate::limits::WorkloadLimits) and
 /// `data.configMaps`, and kinds may have any name that Kubernetes allows.
 pub const SUITES: u32 = 8;
+/// From this format on, manifests can be in bundles, and a site can seal any secret that it has for
+/// its own new key.
+pub const BUNDLES: u32 = 8;
+
 /// From this format on, the state records the outages of workloads.
 pub const OUTAGES: u32 = 8;
 /// From this format on, workloads have `data.snapshots`, and agents report about snapshots.
@@ -186,6 +190,7 @@ pub fn format_of(command: &Command) -> u32 {
         | Command::RelocateWithKeptFiles { .. }
         | Command::DiscardFiles { .. } => DATA_COPIES,
         Command::ReportStored(_) => STORED_DATA,
+        Command::UploadBundle(_) => BUNDLES,
         Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }

@@ -51,6 +51,9 @@ pub(crate) struct Index {
     pub(crate) vetoes: Sets<WorkloadName, SiteName>,
     pub(crate) veto_counts: OrdMap<SiteName, u64>,
     pub(crate) secrets: Sets<WorkloadName, SecretName>,
+    /// The workloads with an unfinished bundle, by organisation and by the time at which it expires.
+    pub(crate) uploads: Sets<OrgName, WorkloadName>,
+    pub(crate) upload_ends: OrdSet<(Millis, (OrgName, WorkloadName))>,
     pub(crate) stored_at: Sets<ClusterName, WorkloadName>,
     pub(crate) stored_of: Sets<WorkloadName, ClusterName>,
     /// The number of stored objects in each cluster.
@@ -214,6 +217,15 @@ impl Index {
         let (count, own) =
             (self.stored_objects.entry(cluster.clone()).or_default(), objects.len() as u64);
         *count = if present { count.saturating_add(own) } else { count.saturating_sub(own) };
+    }
+
+    pub(crate) fn upload(&mut self, at: &(OrgName, WorkloadName), until: Millis, present: bool) {
+        self.uploads.set(&at.0, at.1.clone(), present);
+        if present {
+            self.upload_ends.insert((until, at.clone()));
+        } else {
+            self.upload_ends.remove(&(until, at.clone()));
+        }
     }
 
     pub(crate) fn put_last_places(&mut self, workload: &WorkloadName, places: &LastPlaces) {

@@ -168,6 +168,12 @@ pub const MAX_SECRET_BYTES: u64 = 1024 * 1024;
 pub const MAX_STORED_SECRET_BYTES: u64 = 2 * MAX_SECRET_BYTES;
 /// Bytes of the ciphertext of one secret or finding. It must fit into a statement.
 pub const MAX_CIPHERTEXT: u64 = 128 * 1024;
+/// Bytes of the ciphertext of the secret with a bundle's key.
+pub const MAX_BUNDLE_KEY: u64 = 1024;
+
+/// How long an unfinished bundle is kept after its last part.
+pub const UPLOAD_TIME: Millis = 60 * 60 * 1000;
+
 /// Keys of a secret.
 pub const MAX_SECRET_KEYS: u64 = 256;
 /// Claims in `data.volumes` and `data.snapshots` together, and entries of `data.secrets`, and of

@@ -57,7 +57,9 @@ impl State {
     pub fn plan_dry_run(&self, workload: &Workload, now: Millis) -> Result<DryRun, Refusal> {
         self.check_applied(workload)?;
         let mut plan = self.plan_applied(workload, now, dry_ticket()?)?;
-        if !plan.report.lacks.is_empty() {
+        // A client finds the recipients of a first bundle in these reasons.
+        let is_unsealed = workload.spec.bundle().is_some() && self.bundle_key(workload).is_none();
+        if !plan.report.lacks.is_empty() || is_unsealed {
             let mut inventory = self.inventory_with(workload, &dry_ticket()?);
             inventory.put_placement(&plan.placement);
             if let Some(Report { sought, clusters, .. }) = why(&inventory, &workload.name, now) {

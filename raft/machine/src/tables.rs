@@ -8,7 +8,7 @@ use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
-use crate::command::{AwayPeriod, BeforeChange, LastPlaces, QuietUntil};
+use crate::command::{AwayPeriod, BeforeChange, LastPlaces, Part, QuietUntil, Upload};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
@@ -195,6 +195,8 @@ verbund_model::kinds!(tables! {
     last_places: LastPlaces,
     stalls: Stall,
     quiet_agents: QuietUntil,
+    uploads: Upload,
+    parts: Part,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -218,6 +220,9 @@ impl Tables {
         self.enter_resources(&mut index);
         for (workload, places) in self.last_places.iter() {
             index.put_last_places(workload, places);
+        }
+        for (at, upload) in self.uploads.iter() {
+            index.upload(at, upload.until, true);
         }
         for ((key, number), session) in self.sessions.iter() {
             index.session_ends.insert((session.until, session.id), (*key, *number));

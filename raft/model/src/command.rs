@@ -14,11 +14,12 @@ use crate::id::{
 };
 use crate::key::PublicKey;
 use crate::resource::{
-    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet,
-    CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence, ExceptionSubject,
-    Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, ObservationUpdate,
-    OrgRole, Proofs, Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts,
-    SiteSignature, StoredReport, Suite, UserRole, VoterFinding, WorkloadSpec,
+    Action, Address, AdmissionRequest, AuthorityStep, BundlePart, ClusterSpec, Consent,
+    CoordinatorSet, CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence,
+    ExceptionSubject, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation,
+    ObservationUpdate, OrgRole, Proofs, Recipient, ReportedFinding, Sealed, SignedDirective,
+    SignedFinding, SiteFacts, SiteSignature, StoredReport, Suite, UserRole, VoterFinding,
+    WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -361,8 +362,7 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
-    /// A Softwarebetreiber deletes a workload of its organisation. Its copies are stopped, and its
-    /// placement is deleted with the last copy.
+    /// A Softwarebetreiber deletes its workload. Its copies stop, and its placement ends with them.
     DeleteWorkload {
         /// Name of the workload.
         name: WorkloadName,
@@ -383,8 +383,7 @@ pub enum Command {
         /// Whether the Plattformbetreiber of a recipient may seal the secret for further sites.
         delegated: bool,
     },
-    /// A Plattformbetreiber seals a delegated secret for further sites. Its own site must be able
-    /// to open the secret.
+    /// A recipient's Plattformbetreiber seals a secret for its new key, or if delegated for others.
     ResealSecret {
         /// Name of the author's site, which must be a recipient.
         site: SiteName,
@@ -779,8 +778,7 @@ pub enum Command {
         /// The files.
         what: Discarded,
     },
-    /// A node reports that its site's scanner has found a new critical vulnerability in an image of
-    /// a workload. That opens an incident. The details are in the site's report.
+    /// A node opens an incident about a new critical vulnerability in its site's report on an image.
     ReportVulnerability {
         /// Name of the cluster.
         cluster: ClusterName,
@@ -796,4 +794,6 @@ pub enum Command {
         /// Names of the clusters from whose agents the node has received no renewal.
         except: BTreeSet<ClusterName>,
     },
+    /// A Softwarebetreiber uploads a part of the sealed manifests of its workload.
+    UploadBundle(BundlePart),
 }

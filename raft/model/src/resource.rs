@@ -9,6 +9,7 @@ mod agent_report;
 mod amounts;
 mod authority;
 mod away;
+mod bundle;
 mod catalogue;
 mod change;
 mod cluster;
@@ -54,6 +55,7 @@ pub use agent_report::{ObservationUpdate, StoredReport};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;
+pub use bundle::{Bundle, BundlePart};
 pub use catalogue::{CatalogueEntry, Policy};
 pub use change::{ChangeKind, ChangeTicket, Coverage};
 pub use cluster::{

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use verbund_model::resource::{
-    Amounts, ApiKind, ClusterSpec, Confidentiality, Data, EvidenceKind, FailoverAuthority,
+    Amounts, ApiKind, Bundle, ClusterSpec, Confidentiality, Data, EvidenceKind, FailoverAuthority,
     KubernetesVersion, Mode, Network, Schutzbedarf, Stage, Standby, Workload, WorkloadSpec, Zone,
 };
 use verbund_model::{Document, OrgName, SecretName, SiteName, WorkloadName};
@@ -135,18 +135,12 @@ impl Demand {
 }
 
 fn shape(spec: &WorkloadSpec) -> Shape {
-    let (wanted, brought) = (&spec.requirements, Brought::of(&spec.manifests));
-    let kinds: BTreeSet<ApiKind> = wanted
-        .kinds
-        .iter()
-        .cloned()
-        .chain(
-            brought
-                .kinds
-                .into_iter()
-                .filter(|k| !brought.defined.contains(&(k.group.clone(), k.kind.clone()))),
-        )
-        .collect();
+    let wanted = &spec.requirements;
+    let (mut kinds, scoped) = match Bundle::of(&spec.manifests) {
+        Some(bundle) => (bundle.kinds, bundle.cluster_kinds),
+        None => kinds_of(&spec.manifests),
+    };
+    kinds.extend(wanted.kinds.iter().cloned());
 
     Shape {
         zone: wanted.zone,
@@ -165,12 +159,21 @@ fn shape(spec: &WorkloadSpec) -> Shape {
         labels: wanted.labels.clone(),
         cluster_kinds: kinds
             .iter()
-            .chain(&brought.scoped)
-            .filter(|kind| brought.scoped.contains(kind) || is_cluster_scoped(kind))
+            .chain(&scoped)
+            .filter(|kind| scoped.contains(kind) || is_cluster_scoped(kind))
             .cloned()
             .collect(),
         kinds,
     }
+}
+
+/// Returns the kinds that a cluster must know for these manifests, and those that the manifests
+/// define as cluster-scoped.
+#[must_use]
+pub fn kinds_of(manifests: &[Document]) -> (BTreeSet<ApiKind>, BTreeSet<ApiKind>) {
+    let Brought { mut kinds, defined, scoped } = Brought::of(manifests);
+    kinds.retain(|kind| !defined.contains(&(kind.group.clone(), kind.kind.clone())));
+    (kinds, scoped)
 }
 
 /// The kind of the objects that define further kinds.

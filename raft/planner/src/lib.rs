@@ -46,7 +46,7 @@ mod workspace;
 
 pub use capacity::{SiteLoss, capacity};
 pub use check::{Violation, check};
-pub use demand::is_cluster_scoped;
+pub use demand::{is_cluster_scoped, kinds_of};
 pub use distance::{GEOREDUNDANT, WITH_REASON, class, kilometres};
 pub use exception::{APPROVALS as EXCEPTION_APPROVALS, GEOREDUNDANCY, is_in_force};
 pub use inventory::Inventory;

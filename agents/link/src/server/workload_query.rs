@@ -13,7 +13,7 @@ use verbund_agent_core::{AgentAnswer, Question};
 use verbund_model::ClusterName;
 use verbund_rules::{Measurement, MeasurementOrder};
 
-use crate::message::{AgentTask, MEASURE};
+use crate::message::{AgentTask, LARGE, MEASURE};
 use crate::proto::{AskQuestion, AskReply, ask_reply};
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
@@ -115,7 +115,9 @@ impl Questions {
             let mut inner = self.inner();
             let call =
                 inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
-            if !call.understands(name) {
+            // An older agent would end the call, and so all other questions.
+            let is_too_large = bytes.len() + 1024 > 1 << 20 && !call.understands(LARGE);
+            if is_too_large || !call.understands(name) {
                 return Err(QueryError::Older(cluster.clone()));
             }
 

@@ -6,6 +6,7 @@ mod agent_certificates;
 mod alerts;
 mod audit_export;
 mod backup_recovery;
+mod bundles;
 mod client_traffic;
 mod communities;
 mod coordinator_pages;

@@ -33,7 +33,7 @@ const BOUND: Duration = Duration::from_secs(120);
 const OTHER: usize = 2;
 
 /// Runs an agent in this process, so that the tests can inspect its cluster.
-async fn agent(federation: &mut Federation, site: usize) -> Result<Simulated> {
+pub async fn agent(federation: &mut Federation, site: usize) -> Result<Simulated> {
     let cluster = federation.add_cluster(site, SIMULATED)?;
     let folder = federation.sites[site].clusters[cluster].agent_dir();
     let enrolment = Enrolment::read(&folder)?;
@@ -73,7 +73,7 @@ fn live(cluster: &Simulated, kind: &str, name: &str) -> Option<Value> {
     live_of(cluster, "kfz", kind, name)
 }
 
-fn live_of(cluster: &Simulated, workload: &str, kind: &str, name: &str) -> Option<Value> {
+pub fn live_of(cluster: &Simulated, workload: &str, kind: &str, name: &str) -> Option<Value> {
     let mut found = None;
     let key = ObjectKey::new("v1", kind, Some(workload), name);
     cluster.tamper(&workload.parse().unwrap(), &key, |body| found = Some(body.clone()));
@@ -500,25 +500,14 @@ async fn plaintext_exists_only_at_recipients() {
     };
     until_async("the end of amt with its secrets", BOUND, gone).await.unwrap();
 
-    // From now on, the second site uses another sealing key. It keeps the former key until
-    // everything is sealed again.
+    // From now on, the second site uses another sealing key. It seals its secrets for that, and
+    // keeps the former key for the finding.
     let data = scene.federation.sites[1].data_dir().display().to_string();
     let rotate = ["--context", "s2", "keys", "rotate", "sealing", "--data-dir", &data, "--yes"];
     let said = scene.federation.cli.say(&rotate).unwrap();
-    let named = ["kfz.db", "kfz.net", "offen"].iter().all(|left| said.err.contains(left));
-    assert!(said.code == 0 && named, "{said:?}");
+    assert!(said.code == 0 && said.err.contains("offen") && !said.err.contains("kfz."), "{said:?}");
     assert_eq!(scene.open(1).out, details.value, "the former key must still open the finding");
     let forget = [&rotate[..], &["--forget"]].concat();
-    assert_eq!(
-        scene.federation.cli.say(&forget).unwrap().code,
-        3,
-        "two secrets and a finding need the former key"
-    );
-    for name in ["db", "net"] {
-        let reseal =
-            ["--context", "s2", "secret", "reseal", name, "--workload", "kfz", "--data-dir", &data];
-        scene.federation.cli.run(&[&reseal[..], &["--to", "s2"]].concat()).unwrap();
-    }
     assert_eq!(
         scene.federation.cli.say(&forget).unwrap().code,
         3,

@@ -5,7 +5,7 @@
 //! had one. For `/dry-run`, a cluster's API server tries the workload before it is applied. The
 //! answers are the customer's data, so they are passed on and stored nowhere.
 //!
-//! `/v1/reports` works in the same way. The nodes of the site answer it.
+//! `/v1/reports` and `/v1/bundles` work in the same way. The nodes of a site answer them.
 
 use std::sync::Arc;
 
@@ -36,7 +36,8 @@ use crate::port::{Consistency, CopyAnswer, Federation, NoAnswer, SignedQuestion}
 use crate::problem::{Problem, ProblemKind};
 use crate::service::{Service, reader_name};
 use crate::wire::{
-    Answers, CopyFailed, CopyFound, ReportAnswer, ReportQuery, VERBUND_ASKED, read_asked,
+    Answers, BundleAnswer, BundleQuery, CopyFailed, CopyFound, MAX_DRY_RUN, ReportAnswer,
+    ReportQuery, VERBUND_ASKED, read_asked,
 };
 
 /// Maximum number of lines of each container.
@@ -338,7 +339,7 @@ pub async fn dry_run<F: Federation>(
     reader_name(&caller)?;
     let (name, cluster) = (workload_name(path)?, query(parsed)?.cluster);
     let workload: Workload =
-        json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+        json(&headers, body, MAX_DRY_RUN, service.settings.body_timeout).await?;
     if workload.name != name {
         let (found, wanted) = (workload.name.as_str(), name.as_str());
         return Err(malformed_because(|| {
@@ -443,6 +444,60 @@ pub async fn report<F: Federation>(
             });
             let failed = Some(CopyFailed { reason: reason.to_owned(), detail });
             ReportAnswer { failed, ..ReportAnswer::default() }
+        }
+    };
+    Ok((marks, Json(answer)).into_response())
+}
+
+pub fn describe_bundle(to: &mut Description) {
+    signed(to.post(
+        "/v1/bundles",
+        "getBundle",
+        "placement",
+        "Returns the bundle of a workload, with its key sealed for the caller.",
+    ))
+    .more(
+        "Allowed for users who may apply the workload. A site that can open the bundle checks the caller itself. \
+         No other site can read the answer.",
+    )
+    .body::<BundleQuery>()
+    .answers::<BundleAnswer>(200, "The bundle, or the reason why there is none.", &MARKS)
+    .end();
+}
+
+/// Returns the bundle of a workload to its owner.
+pub async fn bundle<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+    headers: HeaderMap,
+    body: Body,
+) -> Result<Response, Problem> {
+    reader_name(&caller)?;
+    let query: BundleQuery =
+        json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+    let by = proof(&headers)?;
+
+    let reading = service.read_for(&caller, Consistency::Stale).await?;
+    let (marks, name) = (reading.headers(), query.workload.to_string());
+    if reading.view.state.get(Kind::Workload, &name).is_none() {
+        let what = Phrase::Resource(Kind::Workload, name);
+        return Err(Problem::from(Refusal::NotFound { what }).headers(&marks));
+    }
+    drop(reading);
+
+    let asked = service.in_time(service.federation.ask_bundle(query, by)).await;
+    let answer = match asked.ok_or_else(Problem::timeout)? {
+        Ok((_, Ok(found))) => BundleAnswer { found: Some(found), failed: None },
+        Err(refusal) => return Err(Problem::from(refusal).headers(&marks)),
+        Ok((site, Err(why))) => {
+            let (reason, detail) = within(preferred_language(&headers), || match why {
+                NoAnswer::Failed { reason } => ("failed", format!("{site}: {reason}")),
+                why => explained(why, "", site.as_str()),
+            });
+            BundleAnswer {
+                found: None,
+                failed: Some(CopyFailed { reason: reason.to_owned(), detail }),
+            }
         }
     };
     Ok((marks, Json(answer)).into_response())

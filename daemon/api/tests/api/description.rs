@@ -179,6 +179,11 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
     let (_, path, mut headers, _) = asked("/v1/reports");
     headers.push(("content-type", "application/json"));
     let report = (Method::POST, path, headers, br#"{"subject":{"cluster":"nord-a"}}"#.to_vec());
+    let (_, path, mut headers, _) = asked("/v1/bundles");
+    headers.push(("content-type", "application/json"));
+    let key = &client.user.login(START, "CSR").key;
+    let query = serde_json::json!({ "workload": "kfz", "bundle": "bundle-1", "key": key });
+    let bundle = (Method::POST, path, headers, query.to_string().into_bytes());
     let login = serde_json::to_vec(&client.user.login(START, "CSR")).unwrap();
     let profile = serde_json::to_vec(&verbund_model::resource::CryptoProfile::default()).unwrap();
 
@@ -215,6 +220,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("dryRunWorkload", dry_run),
         ("proveCopy", prove),
         ("getReport", report),
+        ("getBundle", bundle),
         (
             "drawDirective",
             post("/v1/directives/impact", "application/json", crate::directives::wanted()),

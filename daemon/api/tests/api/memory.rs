@@ -552,6 +552,20 @@ impl Federation for Port {
         .boxed()
     }
 
+    async fn ask_bundle(
+        &self,
+        _: verbund_api::wire::BundleQuery,
+        _: verbund_identity::AskedBy,
+    ) -> Result<
+        (
+            verbund_model::SiteName,
+            Result<verbund_api::wire::OwnBundle, verbund_api::port::NoAnswer>,
+        ),
+        Refusal,
+    > {
+        Ok(("nord".parse().unwrap(), Err(verbund_api::port::NoAnswer::Older)))
+    }
+
     async fn ask_report(
         &self,
         _: verbund_api::wire::ReportQuery,

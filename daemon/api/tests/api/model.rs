@@ -579,6 +579,15 @@ fn commands() -> Vec<Command> {
             workload: name("w"),
             objects: stored_data().objects,
         }),
+        Command::UploadBundle(verbund_model::resource::BundlePart {
+            workload: name("w"),
+            organisation: name("o"),
+            name: name("bundle-1"),
+            number: 1,
+            count: 2,
+            key: None,
+            ciphertext: Der(vec![1]),
+        }),
         Command::ChooseStandby { workload: name("w"), cluster: name("c") },
         Command::RelocateWithKeptFiles {
             workload: name("w"),

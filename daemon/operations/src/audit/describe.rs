@@ -155,6 +155,15 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ApplySecret { workload, name, .. } => {
             t!("did-apply-secret", name = format!("{workload}.{name}"))
         }
+        C::UploadBundle(part) => {
+            let (workload, number) = (part.workload.as_str(), u32::from(part.number) + 1);
+            t!(
+                "did-upload-bundle",
+                workload = workload,
+                number = number,
+                count = u32::from(part.count)
+            )
+        }
         C::ResealSecret { workload, name, .. } => {
             t!("did-reseal-secret", name = format!("{workload}.{name}"))
         }

@@ -9,6 +9,8 @@ use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole, Wo
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{KeyId, OrgName};
 
+use crate::workloads::bundle;
+
 /// The type as which resources of a kind are read and shared.
 pub trait Typed: DeserializeOwned + Send + Sync + 'static {}
 
@@ -112,7 +114,8 @@ impl Lists for Client {
 
     async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
         let read = self.get_stale(Kind::Workload, name).await?;
-        read.map(|one| from_resource(&one).map(Arc::new)).transpose()
+        let Some(stored) = read.as_ref().map(from_resource).transpose()? else { return Ok(None) };
+        Ok(Some(Arc::new(bundle::open_if_possible(self, stored).await)))
     }
 
     async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {

@@ -50,7 +50,8 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
 
     // An excluded site can have workloads that wait, too.
     let clusters = open.clusters.clone();
-    let workloads = lists.parts(Kind::Workload, &["organisation", "hold"]).await?;
+    let workloads =
+        lists.parts(Kind::Workload, &["organisation", "hold", "sealedManifests"]).await?;
     let orphans = open.leave_out(&former, &workloads);
 
     let mut all = super::decisions::issues(lists, &open.placements, &clusters).await?;
@@ -66,6 +67,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(super::outages::issues(lists, &former, status.now).await);
     all.extend(super::pod_security::issues(&open.placements));
     all.extend(super::files::issues(lists, &open.placements, &open.clusters, &silences).await?);
+    all.extend(super::bundles::issues(lists, &workloads, &open.placements, &clusters).await?);
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
 

@@ -41,8 +41,8 @@ use crate::services::catalogue;
 use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
 use crate::services::order::key::OrderKeys;
-pub use crate::workloads::prepare::Renew;
 use crate::workloads::prepare::{Ready, may_seal, ready, ready_from};
+pub use crate::workloads::prepare::{Renew, Sealing};
 use crate::workloads::rollout::{self, FirstStep, Pace};
 use crate::workloads::{database, volumes};
 
@@ -113,12 +113,13 @@ pub struct RequestedChanges {
     stated: Vec<document::fixed::Stated>,
 }
 
-/// How Secrets among manifests are treated.
+/// How manifests, and the Secrets among them, are sealed.
 #[derive(Clone, Default)]
 pub struct SecretsAmong {
     /// They stay in the manifests, unencrypted.
     pub plain_secrets: bool,
     pub renew: Renew,
+    pub sealing: Sealing,
 }
 
 /// Options for submitting the changes.
@@ -246,7 +247,7 @@ impl RequestedChanges {
         }
         let results = send(client, sequences, tell).await?;
         // Sites at which a workload may run only since this change could not be recipients before.
-        let as_it_is = SecretsAmong { renew: Renew::Nothing, ..how.secrets };
+        let as_it_is = SecretsAmong { renew: Renew::Nothing, ..how.secrets.clone() };
 
         for described in &sealed {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
@@ -301,6 +302,7 @@ async fn settle(
         one.expect = ready.expected(client, seen).await?;
     }
     ready.notes(how.secrets.plain_secrets).iter().for_each(|note| tell(note));
+    ready.upload(client, tell).await?;
 
     if how.pace.is_some_and(|pace| pace.one_by_one)
         && let Some(version) = hold(client, &mut ready, one.precondition).await?
@@ -319,7 +321,7 @@ async fn settle(
     }
 
     let sealed = ready.has_sealed().then(|| (**described).clone());
-    described.workload = ready.workload;
+    described.workload = ready.applied();
     Ok(sealed)
 }
 
@@ -330,14 +332,14 @@ async fn hold(
     ready: &mut Ready,
     precondition: Option<Precondition>,
 ) -> Result<Option<u64>, Failure> {
-    let Some((now, first)) = FirstStep::of(client, ready).await? else { return Ok(None) };
+    let Some((_, first)) = FirstStep::of(client, ready).await? else { return Ok(None) };
 
     let mut version = match precondition {
         Some(Precondition::Version(stated)) => stated,
         _ => ready.version,
     };
-    if ready.has_new_secrets() {
-        version = rollout::set_hold(client, now, first.all, version).await?;
+    if let Some(stored) = ready.stored.as_ref().filter(|_| ready.has_new_secrets()) {
+        version = rollout::set_hold(client, stored, first.all, version).await?;
     }
 
     ready.workload.spec.hold = first.held;

@@ -128,9 +128,11 @@ pub fn left_at_former(workload: &WorkloadName, clusters: &[ClusterName]) -> Stri
     t!("erase-former", workload = workload.as_str(), clusters = listed(clusters))
 }
 
-/// Returns true if the workload's document asks for storage, or has an object that may own some.
+/// Returns true if the workload's document asks for storage, or has an object that may own some. A
+/// bundle that was not opened may have one.
 pub(crate) fn declares_volumes(Workload { spec, .. }: &Workload) -> bool {
     spec.data.is_some()
+        || spec.bundle().is_some()
         || spec.requirements.amounts.storage_bytes > 0
         || !claims::of(spec).is_empty()
         || spec.manifests.iter().any(|manifest| may_own_data(&manifest.to_value()))

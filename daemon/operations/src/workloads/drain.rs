@@ -222,9 +222,11 @@ impl CopyMove {
     /// Finds the volumes whose content a plan would leave behind.
     async fn check_volumes(&mut self, client: &Client, placed: &PlacedWorkload, dry: &DryRun) {
         let before = placed.placement.as_ref();
-        let moving = Moving::read(client, &placed.workload, before, &dry.plan.placement).await;
+        let workload = super::bundle::open_if_possible(client, placed.workload.clone()).await;
+        let moving = Moving::read(client, &workload, before, &dry.plan.placement).await;
         self.without = moving.missing;
         self.unknown.extend(moving.unchecked.iter().map(Unchecked::text));
+        self.unknown.extend(super::volumes::sealed(&workload));
     }
 
     /// Returns a warning if the copy moves, and leaves its workload without a standby.

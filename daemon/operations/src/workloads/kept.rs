@@ -91,11 +91,26 @@ pub struct Stored {
     /// Only those of its own workloads.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub local_claims: Vec<LocalClaims>,
+    /// Its workloads whose manifests every site has, although access is by need to know.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub plain_workloads: Vec<String>,
 }
 
 impl Stored {
     /// Reads only the node's own state. Leaves out what cannot be read.
     pub async fn read(lists: &impl Lists) -> Self {
+        let plain_workloads = super::bundle::plain_workloads(lists).await;
+        Self { plain_workloads, ..Self::read_data(lists).await }
+    }
+
+    /// Returns a note that names the first plain workloads.
+    #[must_use]
+    pub fn plain_note(&self) -> Option<String> {
+        let named = super::volumes::some_of(self.plain_workloads.clone());
+        named.map(|workloads| t!("bundle-plain", workloads = workloads))
+    }
+
+    async fn read_data(lists: &impl Lists) -> Self {
         // An older daemon does not know this kind.
         let rows = lists.all_typed::<StoredData>(Kind::StoredData).await.unwrap_or_default();
         if rows.is_empty() {
@@ -115,7 +130,7 @@ impl Stored {
             .filter(|row| row.organisation == own && row.with_usage(Usage::Local).next().is_some())
             .map(|row| &**row)
             .collect();
-        Self { kept_data, local_claims: local_claims(lists, &local).await }
+        Self { kept_data, local_claims: local_claims(lists, &local).await, ..Self::default() }
     }
 }
 

@@ -11,8 +11,8 @@ use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::t;
 
-use crate::workloads::silence;
 use crate::workloads::silence::Silences;
+use crate::workloads::{bundle, silence};
 
 #[derive(Debug)]
 pub struct PlacedWorkload {
@@ -28,6 +28,12 @@ impl PlacedWorkload {
             workload: workload(client, name).await?,
             placement: placement(client, name).await?,
         })
+    }
+
+    /// Like [`Self::read`], with the manifests of its bundle if that can be opened.
+    pub async fn read_opened(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
+        let Self { workload, placement } = Self::read(client, name).await?;
+        Ok(Self { workload: bundle::open_if_possible(client, workload).await, placement })
     }
 
     pub fn active_copies(&self) -> impl Iterator<Item = &PlacedCopy> {

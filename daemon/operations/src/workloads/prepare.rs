@@ -2,6 +2,7 @@
 //! would generate again are kept.
 
 mod amounts;
+mod bundle;
 mod clusters;
 mod fixed;
 mod format;
@@ -28,13 +29,15 @@ use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use self::bundle::NextBundle;
+pub use self::bundle::Sealing;
 pub(super) use self::fixed::without_part_names;
 use self::generated::Generated;
 pub use self::generated::Renew;
 use self::note::Note;
 use self::stored::Stored;
 use crate::documents::document::amounts::keep_stored;
-use crate::documents::document::{Described, manifests, volatile};
+use crate::documents::document::{Described, volatile};
 use crate::workloads::apply::SecretsAmong;
 use crate::workloads::database::authority;
 use crate::workloads::files::manifests::Advice;
@@ -62,10 +65,15 @@ type Old = Option<(u64, SealedSecret)>;
 
 /// A workload that can be planned and applied.
 pub struct Ready {
-    /// The workload as it is applied.
+    /// The next version with its manifests. The log gets [`Self::applied`].
     pub workload: Workload,
-    /// The workload as it exists now.
+    /// The present version, with its manifests unless its bundle cannot be opened.
     pub now: Option<Workload>,
+    /// The present version as the log has it.
+    pub(super) stored: Option<Workload>,
+    /// The key of its bundle.
+    pub(super) key: Option<SealedSecret>,
+    bundle: Option<NextBundle>,
     /// Its version, or 0.
     pub(super) version: u64,
     /// Names of the Secrets among the manifests.
@@ -121,7 +129,15 @@ pub(super) async fn ready_from(
     read: Option<&Resource>,
 ) -> Result<Ready, Failure> {
     let name = described.workload.name.clone();
-    let now = read.map(from_resource).transpose()?;
+    let in_log: Option<Workload> = read.map(from_resource).transpose()?;
+    let (now, unopened) = match in_log.clone() {
+        None => (None, None),
+        // The owner must be able to replace a bundle that no site can open.
+        Some(stored) => match super::bundle::open(client, stored).await {
+            Ok(now) => (Some(now), None),
+            Err(failure) => (in_log.clone(), Some(failure)),
+        },
+    };
     let version = read.map_or(0, |read| read.metadata.resource_version);
 
     let Parted { mut workload, mut volatile, names, fixed, generated, authority, bound } =
@@ -130,9 +146,8 @@ pub(super) async fn ready_from(
         format::require(client, &workload, &field, SUITES).await?;
     }
     format::check(client, &workload, now.as_ref()).await?;
-    if how.plain_secrets {
-        manifests::check_size(&workload).map_err(Failure::new)?;
-    } else {
+    let seals = how.sealing.seals(client, &workload, in_log.as_ref()).await?;
+    if !how.plain_secrets {
         fixed::check_unique(&name, &names)?;
     }
     fixed::check_named(&workload, now.as_ref(), &fixed)?;
@@ -161,6 +176,9 @@ pub(super) async fn ready_from(
     let keys = generated.keys().cloned().collect();
     let stored = Stored::read(client, &name, now.as_ref(), &keys).await?;
     let mut remarks = check_generated(client, described, how, now.as_ref(), &stored).await?;
+    if let Some(failure) = unopened {
+        remarks.push(check_unopened(described, how, &stored, failure)?);
+    }
     remarks.extend(clusters::unknown(client, &described.workload).await?);
     remarks.extend(pod_security::without_consent(client, &described.workload).await?);
 
@@ -182,7 +200,7 @@ pub(super) async fn ready_from(
 
     if let Some(secret) = workload.spec.database().and_then(|database| database.authority()) {
         workload.spec.secrets.insert(secret.clone());
-        match prepare_authority(client, &workload, secret, authority).await? {
+        match prepare_authority(client, &workload, secret, authority, seals).await? {
             Authority::Kept(old) => kept.push(old),
             Authority::ToSeal(part) => parts.push(part),
         }
@@ -203,7 +221,45 @@ pub(super) async fn ready_from(
     how.renew.exempt(&workload, &mut volatile);
     keep(&mut workload, &volatile, now.as_ref(), scope);
     amounts::lower(client, described, now.as_ref(), &mut workload).await?;
-    Ok(Ready { workload, now, version, secrets: names, bound, parts, kept, remarks })
+
+    let key = bundle::key_of(client, in_log.as_ref()).await?;
+    let bundle = match seals {
+        true => {
+            Some(NextBundle::of(client, &how.sealing, &workload, now.as_ref(), key.as_ref()).await?)
+        }
+        false => None,
+    };
+
+    Ok(Ready {
+        workload,
+        now,
+        stored: in_log,
+        key,
+        bundle,
+        version,
+        secrets: names,
+        bound,
+        parts,
+        kept,
+        remarks,
+    })
+}
+
+/// Returns a note that the present manifests are unknown. Fails if they may have generated values
+/// that would be replaced.
+fn check_unopened(
+    described: &Described,
+    how: &SecretsAmong,
+    stored: &Stored,
+    failure: Failure,
+) -> Result<String, Failure> {
+    let sealed = if how.plain_secrets { [].into() } else { stored.keys() };
+    let fresh = Generated::of(described).fresh(&sealed, &how.renew);
+    if !fresh.is_empty() {
+        return Err(failure.and_remedy(&t!("bundle-has-generated", keys = listed(fresh))));
+    }
+
+    Ok(t!("bundle-not-compared", reason = failure.problem()))
 }
 
 /// Returns the notes about the values that a chart generates. Fails if they cannot be kept.
@@ -255,6 +311,7 @@ async fn prepare_authority(
     workload: &Workload,
     name: SecretName,
     given: Option<GivenAuthority>,
+    seals: bool,
 ) -> Result<Authority, Failure> {
     let old = find(client, &workload.name, &name).await?;
     let is_generated = given.as_ref().is_none_or(|given| given.is_generated);
@@ -282,7 +339,8 @@ async fn prepare_authority(
     if old.is_none() {
         // The plan and the first command leave the database out until the CA is sealed. This finds
         // mistakes in it before that.
-        let mut whole = workload.clone();
+        let mut whole =
+            if seals { bundle::declared(workload, bundle::new_name()?) } else { workload.clone() };
         // Their zone may be among the same documents.
         whole.spec.names.clear();
         client.plan(&whole).await?;
@@ -350,9 +408,22 @@ fn keep(
 }
 
 impl Ready {
-    /// Returns the workload as it is planned. Secrets that are not sealed yet are left out, because
-    /// they will be sealed for every site that might run the workload.
+    /// Returns the next version as the log gets it.
+    pub fn applied(&self) -> Workload {
+        self.bundle
+            .as_ref()
+            .map_or_else(|| self.workload.clone(), |next| next.stored(&self.workload))
+    }
+
+    /// Returns the workload as it is planned.
     pub fn planned(&self) -> Workload {
+        let workload = self.tried();
+        self.bundle.as_ref().map(|next| next.planned(&workload)).unwrap_or(workload)
+    }
+
+    /// Returns the workload with its manifests. Secrets that are not sealed yet are left out,
+    /// because they will be sealed for every site that might run the workload.
+    pub(super) fn tried(&self) -> Workload {
         let mut workload = self.workload.clone();
         for part in &self.parts {
             workload.spec.sealed_manifests.remove(&part.name);
@@ -382,7 +453,8 @@ impl Ready {
 
     /// Returns the workload as it is created before its secrets are sealed.
     fn bare(&self) -> Workload {
-        let mut bare = self.planned();
+        let mut bare = self.tried();
+        self.bundle.iter().for_each(|next| next.narrow(&mut bare));
         if self.workload.spec.data.is_some() {
             // It must begin in a cluster that can run its manifests, because it moves only to a
             // copy of its data.
@@ -408,7 +480,24 @@ impl Ready {
     }
 
     pub(super) fn is_unchanged(&self) -> bool {
-        self.now.as_ref() == Some(&self.workload) && !self.has_new_secrets()
+        self.stored == Some(self.applied()) && !self.has_new_secrets()
+    }
+
+    /// Returns the recipients of the next bundle, or `None` if the manifests stay plain.
+    pub(super) async fn sealed_for(&self, client: &Client) -> Result<Option<Recipients>, Failure> {
+        let Some(next) = &self.bundle else { return Ok(None) };
+        next.recipients(client, &self.tried()).await.map(Some)
+    }
+
+    /// Uploads the next bundle, if the log lacks it.
+    pub(super) async fn upload(
+        &self,
+        client: &Client,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<(), Failure> {
+        let Some(next) = self.bundle.as_ref().filter(|next| !next.is_stored) else { return Ok(()) };
+        let to = next.recipients(client, &self.tried()).await?;
+        next.upload(client, &self.workload, &to, tell).await
     }
 
     /// Returns true unless its Secrets are known to be sealed with these values.
@@ -535,11 +624,7 @@ impl Ready {
         to: &Recipients,
         tell: &mut (dyn FnMut(&str) + Send),
     ) -> Result<(), Failure> {
-        let opens = |old: &SealedSecret| {
-            to.iter().all(|(site, key)| {
-                old.sealed.recipients.get(site).is_some_and(|found| found.key == *key)
-            })
-        };
+        let opens = |old: &SealedSecret| recipients::can_open(old, to);
 
         for old in self.kept.iter().filter(|old| !opens(old)) {
             let (secret, sites) = (old.name.to_string(), listed(old.sealed.recipients.keys()));

@@ -102,7 +102,7 @@ pub async fn preview(
 async fn may_have_volumes(client: &Client, workload: &Workload) -> bool {
     let has_none = |copy: &CopyData| copy.failed.is_none() && !data::has_claim(copy);
 
-    data::declares_volumes(workload)
+    data::declares_volumes(&super::bundle::open_if_possible(client, workload.clone()).await)
         || !data::everywhere(client, &workload.name).await.is_ok_and(|all| all.iter().all(has_none))
 }
 

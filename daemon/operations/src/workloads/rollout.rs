@@ -237,6 +237,17 @@ pub(super) async fn why_not_ready(
     }
 }
 
+/// Asks the agents why active copies are not ready, which the log does not know for a bundle.
+pub async fn add_reasons(client: &Client, placement: &mut Placement) {
+    for copy in placement.copies.iter_mut().filter(|copy| copy.role == CopyRole::Active) {
+        if let CopyPhase::Starting { reason } | CopyPhase::Failed { reason } = &mut copy.phase
+            && let Some(whole) = why_not_ready(client, &placement.workload, &copy.cluster).await
+        {
+            *reason = whole;
+        }
+    }
+}
+
 pub(super) fn needs_update(name: &WorkloadName, clusters: &[ClusterName]) -> Failure {
     Failure::new(t!("rollout-too-old", workload = name.as_str(), clusters = listed(clusters)))
         .remedy(t!("rollout-too-old-remedy"))

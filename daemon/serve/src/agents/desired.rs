@@ -16,16 +16,18 @@ use verbund_model::resource::{
 };
 use verbund_model::{Document, WorkloadName};
 
+use super::bundles::Bundles;
 use super::opened::Opened;
 use super::secrets::SecretOpener;
 
 /// The copies that an agent received last. An unchanged copy stays the same `Arc`.
 #[derive(Default)]
 pub struct Copies {
-    copies: BTreeMap<WorkloadName, (u64, Arc<DesiredCopy>)>,
+    copies: Sent,
     secrets: Opened,
     sealed_manifests: Opened,
     copied: Opened,
+    bundles: Bundles,
 }
 
 impl Copies {
@@ -46,23 +48,33 @@ impl Copies {
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
-            let copy = DesiredCopy {
+            // No agent gets the key of a bundle.
+            let mut sealed = sealed_manifests.clone();
+            sealed.retain(|secret| Some(secret) != workload.value.spec.bundle());
+            let mut copy = DesiredCopy {
                 database: database(state, &workload.value),
                 data: self.data(state, cluster, &workload.value, opening),
                 secrets: self.secrets.open(state, &name, secrets, opening),
-                sealed_manifests: self.sealed_manifests.open(
-                    state,
-                    &name,
-                    sealed_manifests,
-                    opening,
-                ),
+                sealed_manifests: self.sealed_manifests.open(state, &name, &sealed, opening),
                 release: Some(release(state, &workload, &copy)),
                 stored: stored(state, cluster, &name),
                 excluded: excluded.clone(),
                 ..wanted(&workload, &copy)
             };
-            workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
+
+            let manifests = match self.bundles.open(state, &workload, opening) {
+                Some((opened, entry)) => {
+                    copy.sealed_manifests =
+                        copy.sealed_manifests.iter().cloned().chain([entry]).collect();
+                    opened
+                }
+                None => manifests,
+            };
+            workloads
+                .insert(name.clone(), self.copies.keep(name, workload.version, copy, manifests));
         }
+
+        self.bundles.keep(&workloads);
 
         // The agent must also report that data is gone which somebody else has deleted.
         let names = known.iter().cloned().chain(state.stored_at(&cluster.name));
@@ -71,10 +83,10 @@ impl Copies {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
             let gone = DesiredCopy { excluded: excluded.clone(), ..gone };
-            workloads.insert(name.clone(), self.keep(name, 0, gone, &[]));
+            workloads.insert(name.clone(), self.copies.keep(name, 0, gone, &[]));
         }
 
-        self.copies.retain(|name, _| workloads.contains_key(name));
+        self.copies.0.retain(|name, _| workloads.contains_key(name));
         self.secrets.keep(&workloads);
         self.sealed_manifests.keep(&workloads);
         self.copied.keep(&workloads);
@@ -135,7 +147,13 @@ impl Copies {
             recipients,
         })
     }
+}
 
+/// Each copy with the version of its workload.
+#[derive(Default)]
+struct Sent(BTreeMap<WorkloadName, (u64, Arc<DesiredCopy>)>);
+
+impl Sent {
     /// Returns the previous copy if nothing has changed. Manifests are compared by their workload's
     /// version, and cloned only after a change, because this runs for every burst of entries.
     fn keep(
@@ -145,14 +163,14 @@ impl Copies {
         copy: DesiredCopy,
         manifests: &[Document],
     ) -> Arc<DesiredCopy> {
-        if let Some((known, kept)) = self.copies.get(&name)
+        if let Some((known, kept)) = self.0.get(&name)
             && *known == version
             && same_but_manifests(kept, &copy)
         {
             return Arc::clone(kept);
         }
         let copy = Arc::new(DesiredCopy { manifests: manifests.into(), ..copy });
-        self.copies.insert(name, (version, Arc::clone(&copy)));
+        self.0.insert(name, (version, Arc::clone(&copy)));
         copy
     }
 }

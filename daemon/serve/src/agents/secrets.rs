@@ -1,10 +1,12 @@
 //! Decrypts secrets for the agents of this site. Only here does a daemon have their values in plain
 //! text.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use verbund_agent_core::{DesiredSecret, SecretContent, SecretText};
-use verbund_keys::{SiteKeys, open_secret, secret::SealingContext};
+use verbund_keys::{
+    OpenSecretError, Opener, SecretValues, SiteKeys, open_secret, secret::SealingContext,
+};
 use verbund_machine::{Held, State};
 use verbund_model::resource::SealedSecret;
 use verbund_model::{SecretName, SiteName, WorkloadName};
@@ -19,6 +21,29 @@ pub struct SecretOpener {
 impl SecretOpener {
     pub fn new(keys: Arc<Mutex<SiteKeys>>, site: SiteName) -> Self {
         Self { keys, site }
+    }
+
+    /// Decrypts the values of a secret.
+    pub fn values(
+        &self,
+        state: &State,
+        secret: &SealedSecret,
+    ) -> Result<SecretValues, OpenSecretError> {
+        let context = SealingContext::of(&state.federation().value.id, secret);
+        let opener = self.keys().opener_of(&secret.sealed);
+        waiting(|| open_secret(&*opener, &self.site, &context, &secret.sealed))
+    }
+
+    /// Returns the opener for the site's present sealing key, or else one whose error names the cause.
+    pub fn opener(&self, state: &State) -> Arc<dyn Opener> {
+        let keys = self.keys();
+        let present = state.site(&self.site).and_then(|site| keys.opener(&site.value.sealing_key));
+        present.unwrap_or_else(|| keys.sealing_key())
+    }
+
+    fn keys(&self) -> MutexGuard<'_, SiteKeys> {
+        // A panic while the lock was held leaves the keys as they were.
+        self.keys.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Decrypts the secret `name` of a workload. `found` is the secret in the state. `before` is
@@ -37,17 +62,9 @@ impl SecretOpener {
             return DesiredSecret { name: name.clone(), stamp: String::new(), content };
         };
 
-        let context = SealingContext::of(&state.federation().value.id, &secret.value);
-        // A panic while the lock was held leaves the keys as they were.
-        let opener = self
-            .keys
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .opener_of(&secret.value.sealed);
-        let opened = waiting(|| open_secret(&*opener, &self.site, &context, &secret.value.sealed));
-        let content = match opened {
+        let content = match self.values(state, &secret.value) {
             Ok(values) => {
-                tracing::info!(%workload, secret = %name, revision = context.revision,
+                tracing::info!(%workload, secret = %name, revision = secret.value.sealed.revision,
                     "opened a secret and sent it to the agent");
                 let data = values
                     .iter()

@@ -1,13 +1,15 @@
-//! Replaces the sealing key of a site. Everything that was sealed for the former key is sealed
-//! again, by its authors or at a site that can open it. Until then the former key is kept, and the
-//! daemon opens with both.
+//! Replaces the sealing key of a site. The site seals its secrets again for the new key. Before log
+//! format 8, their authors must do that. Until then the former key is kept, and the daemon opens
+//! with both.
 
 use std::path::Path;
 
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, read_all};
-use verbund_keys::{SiteKeys, TokenUri};
+use verbund_keys::secret::SealingContext;
+use verbund_keys::{SiteKeys, TokenUri, reseal_secret};
+use verbund_machine::format::BUNDLES;
 use verbund_model::resource::{ReportedFinding, Sealed, SealedSecret, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Command, PublicKey};
@@ -19,15 +21,24 @@ use crate::passphrases::Passphrases;
 use crate::service;
 use crate::unlocking::Unlocking;
 
-/// Creates the next key, in `custody` or where the others are. Returns it with the change that
-/// announces it.
-pub fn prepare(
+/// A site's next key.
+pub struct Next {
+    pub key: PublicKey,
+    pub announcement: Change,
+    /// The changes that seal the site's secrets for it. They are ready beforehand, because the site
+    /// can take no workload with secrets between the announcement and them.
+    pub resealing: Vec<Change>,
+}
+
+/// Creates the next key, in `custody` or where the others are.
+pub async fn prepare(
+    client: &Client,
     site: &Site,
     local: &LocalSite,
     custody: Option<TokenUri>,
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
-) -> Result<(PublicKey, Change), Failure> {
+) -> Result<Next, Failure> {
     let (source, keys) =
         (passphrases.of_site_beside_own(local.config.as_ref(), tell), local.keys());
     let unlocking = Unlocking::to_add(source, &keys, custody)?;
@@ -36,18 +47,56 @@ pub fn prepare(
     service::hand_over(&local.data_dir)?;
     let about = t!("about-rotate-sealing", site = site.name.to_string());
     let command = Command::ReplaceSealingKey { site: site.name.clone(), key: key.clone() };
-    Ok((key, Change { about, command, precondition: None }))
+    let announcement = Change { about, command, precondition: None };
+
+    let mut secrets: Vec<SealedSecret> = read_all(client, Kind::Secret).await?;
+    secrets.retain(|secret| secret.sealed.recipients.contains_key(&site.name));
+    let mut resealing = Vec::new();
+    if !secrets.is_empty() && client.has_format(BUNDLES).await? {
+        // The key may be replaced because it was lost. The caller then names the secrets that are left.
+        match SiteKeys::open(&keys, unlocking.as_stored()) {
+            Ok(opened) => resealing
+                .extend(secrets.iter().filter_map(|one| reseal(client, &opened, one, &key))),
+            Err(error) => tell(Failure::from(error).problem()),
+        }
+    }
+
+    Ok(Next { key, announcement, resealing })
+}
+
+/// Returns the change that seals a secret for the site's next key, if the site can open it.
+fn reseal(
+    client: &Client,
+    keys: &SiteKeys,
+    secret: &SealedSecret,
+    next: &PublicKey,
+) -> Option<Change> {
+    let (site, SealedSecret { workload, name, sealed, .. }) =
+        (keys.trust_domain().site.clone(), secret);
+    let context = SealingContext::of(&client.context().federation, secret);
+    let to = [(site.clone(), next.clone())].into();
+    let recipients =
+        reseal_secret(&*keys.opener_of(sealed), &site, &context, sealed, &to).ok()?.ok()?;
+
+    let (workload, name, revision) = (workload.clone(), name.clone(), sealed.revision);
+    let about = t!("about-reseal", secret = format!("{workload}.{name}"), revision = revision);
+    let command = Command::ResealSecret { site, workload, name, revision, recipients };
+    Some(Change { about, command, precondition: None })
 }
 
 /// Puts the next key into use after it was announced. Returns what is still sealed for a former
-/// one.
+/// one, also if a change was refused.
 pub async fn settle(
     client: &Client,
     site: Site,
     keys: &Path,
     key: PublicKey,
+    resealing: Vec<Change>,
 ) -> Result<Left, Failure> {
     SiteKeys::settle_sealing(keys)?;
+    if !resealing.is_empty() {
+        client.write_all(resealing).await?;
+    }
     Left::read(client, &Site { sealing_key: key, ..site }).await
 }
 

@@ -82,7 +82,7 @@ help-keys-ceremony_witness = Name einer Zeugin oder eines Zeugen; mehrfach mögl
 help-keys-ceremony_out = Datei, die geschrieben wird; sie darf nicht existieren (Vorgabe: Standardausgabe).
 ceremony-written = Ablauf und Protokoll sind in { $path }.
 ceremony-witness = Zeuge
-help-keys-rotate-sealing = Den Versiegelungsschlüssel Ihres Standorts ersetzen. Der alte Schlüssel öffnet weiterhin, was für ihn versiegelt wurde, bis Sie dies mit --forget ausführen.
+help-keys-rotate-sealing = Den Versiegelungsschlüssel Ihres Standorts ersetzen und seine Geheimnisse für den neuen versiegeln. Der alte Schlüssel öffnet weiterhin, was für ihn versiegelt wurde, bis Sie dies mit --forget ausführen.
 help-keys-rotate-sealing_forget = Die alten Versiegelungsschlüssel löschen. Wird abgelehnt, solange noch etwas für sie versiegelt ist.
 help-keys-rotate-sealing_custody = Den neuen Schlüssel in diesem Token erzeugen: pkcs11:token=…?module-path=… (Vorgabe: dort, wo die anderen Schlüssel sind).
 confirm-rotate-sealing = Einen neuen Versiegelungsschlüssel für den Standort { $site } erzeugen? Geheimnisse werden danach für den neuen Schlüssel versiegelt.

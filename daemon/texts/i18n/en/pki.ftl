@@ -82,7 +82,7 @@ help-keys-ceremony_witness = Name of a witness; can be repeated (default: two em
 help-keys-ceremony_out = File to write; it must not exist (default: standard output).
 ceremony-written = The script and the minutes are in { $path }.
 ceremony-witness = Witness
-help-keys-rotate-sealing = Replace the sealing key of your site. The old key still opens what was sealed for it, until you run this with --forget.
+help-keys-rotate-sealing = Replace the sealing key of your site, and seal its secrets for the new one. The old key still opens what was sealed for it, until you run this with --forget.
 help-keys-rotate-sealing_forget = Delete the old sealing keys. Refused while anything is still sealed for them.
 help-keys-rotate-sealing_custody = Create the new key in this token: pkcs11:token=…?module-path=… (default: where the other keys are).
 confirm-rotate-sealing = Create a new sealing key for the site { $site }? From then on, secrets are sealed for the new key.

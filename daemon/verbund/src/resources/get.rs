@@ -17,6 +17,7 @@ use verbund_operations::documents::values;
 use verbund_operations::members::directive::unrecorded;
 use verbund_operations::resource::{by_prefix, is_digest, missing, sort};
 use verbund_operations::services::order::statement;
+use verbund_operations::workloads::bundle;
 use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 
@@ -374,6 +375,11 @@ pub async fn print_one(
         }
         Format::Json | Format::Yaml if kind == Kind::Order => {
             order::show::unseal(client, &mut read.value).await?
+        }
+        Format::Json | Format::Yaml => {
+            if let Err(failure) = bundle::open_resource(client, &mut read.value).await {
+                verbund_client::say(&t!("bundle-stays-sealed", reason = failure.problem()));
+            }
         }
         _ => {}
     }

@@ -18,7 +18,7 @@ use verbund_operations::documents::document::{self, Access, Origin};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::apply::{
-    self, Applied, FileDocument, How, Renew, RequestedChanges, in_files,
+    self, Applied, FileDocument, How, Renew, RequestedChanges, Sealing, in_files,
 };
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::prune;
@@ -59,13 +59,15 @@ impl fmt::Display for Files {
     }
 }
 
-/// Treatment of Secrets among the manifests.
+/// Treatment of the manifests, and of the Secrets among them.
 #[derive(Args, Clone, Default)]
 pub struct SecretsAmong {
     #[arg(long)]
     pub plain_secrets: bool,
     #[arg(long, value_name = "SECRET.KEY", num_args = 0..=1, require_equals = true)]
     pub renew_secrets: Option<Vec<String>>,
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    pub seal: Option<bool>,
 }
 
 impl SecretsAmong {
@@ -78,7 +80,11 @@ impl SecretsAmong {
         };
 
         renew.check(requested.workloads())?;
-        Ok(apply::SecretsAmong { plain_secrets: self.plain_secrets, renew })
+        Ok(apply::SecretsAmong {
+            plain_secrets: self.plain_secrets,
+            renew,
+            sealing: Sealing::new(self.seal),
+        })
     }
 }
 
@@ -87,6 +93,9 @@ impl fmt::Display for SecretsAmong {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.plain_secrets {
             f.write_str(" --plain-secrets")?;
+        }
+        if let Some(seals) = self.seal {
+            f.write_str(if seals { " --seal" } else { " --seal=false" })?;
         }
         match self.renew_secrets.as_deref() {
             None => Ok(()),

@@ -42,7 +42,7 @@ pub struct Plan {
     pub prune: Prune,
     #[arg(long)]
     pub server: bool,
-    #[arg(long, conflicts_with_all = ["server", "plain_secrets", "renew_secrets", "patterns"])]
+    #[arg(long, conflicts_with_all = ["server", "plain_secrets", "renew_secrets", "seal", "patterns"])]
     pub render: bool,
     #[command(flatten)]
     pub draft: draft::Draft,

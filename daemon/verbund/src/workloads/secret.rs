@@ -11,7 +11,7 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
 use verbund_model::catalogue::Order;
-use verbund_model::resource::SealedSecret;
+use verbund_model::resource::{Bundle, SealedSecret};
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, SiteName, WorkloadName};
 use verbund_operations::cache::lists::Lists as _;
@@ -226,8 +226,11 @@ fn to_do(rows: &[&Exposure]) -> Vec<String> {
     rotate.into_iter().chain(copies).chain(delete).collect()
 }
 
-/// Returns how to replace a secret that an agent has sealed. Returns `None` for other secrets.
+/// Returns how to replace a secret that `secret set` does not. Returns `None` for other secrets.
 fn rotate_copy(secret: &SealedSecret) -> Option<String> {
+    if Bundle::is_name(secret.name.as_str()) {
+        return Some(t!("bundle-exposed", workload = secret.workload.as_str()));
+    }
     Some(copy_replacement(secret.workload.as_str(), &copied_secret(secret)?))
 }
 

@@ -21,7 +21,7 @@ use crate::app::App;
 pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let client = app.client()?;
     // This read waits until the site has the newest state, so the lists below are not older.
-    let PlacedWorkload { workload, placement } = PlacedWorkload::read(&client, name).await?;
+    let PlacedWorkload { workload, placement } = PlacedWorkload::read_opened(&client, name).await?;
     let outline = [Outline::of(&workload)];
     let silences = Silences::read(&*client, &client.status().await?).await?;
     let clusters = client.all_typed(Kind::Cluster).await?;

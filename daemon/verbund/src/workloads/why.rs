@@ -38,7 +38,7 @@ pub async fn run(app: &App, why: Why) -> Result<Exit, Failure> {
             return Err(resource::none(verbund_model::view::Kind::Cluster, cluster.as_str()));
         }
     }
-    let workload = placing::workload(&client, &why.workload).await?;
+    let workload = placing::PlacedWorkload::read_opened(&client, &why.workload).await?.workload;
     let volumes = claims::staying(&workload.spec);
     let value = json!({ "index": read.index, "report": report, "reasons": reasons(&report), "volumesThatStay": volumes });
     let advice = lacking::advice(&*client, &report).await;

@@ -26,7 +26,7 @@ use verbund_operations::workloads::progress::Goal;
 use verbund_operations::workloads::secret::lacking;
 use verbund_operations::workloads::silence::Silences;
 use verbund_operations::workloads::unconfirmed::{Unconfirmed, unconfirmed};
-use verbund_operations::workloads::{apply, placing, ticket, volumes};
+use verbund_operations::workloads::{apply, bundle, placing, rollout, ticket, volumes};
 use verbund_texts::t;
 use verbund_view::Table;
 use verbund_view::placements::copies;
@@ -237,7 +237,13 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         return show_deleted(app, client, name).await;
     };
     let resource = read.value;
-    let placement = placing::placement(client, name).await?;
+    let stored: Workload = from_resource(&resource)?;
+    let mut placement = placing::placement(client, name).await?;
+    if let Some(placement) = placement.as_mut().filter(|_| stored.spec.bundle().is_some()) {
+        rollout::add_reasons(client, placement).await;
+    }
+    let opened = bundle::open_if_possible(client, stored.clone()).await;
+
     let open = format!("spec.workload={name},{}", ticket::OPEN_INCIDENTS);
     let incidents = client.list_some(Kind::Incident, &open, &[]).await?.value;
     let stopping = match &placement {
@@ -248,7 +254,7 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
 
     let outages = outage::of_workload(client, name).await?;
 
-    let failover = from_resource::<Workload>(&resource)?.spec.failover;
+    let failover = stored.spec.failover;
     let local =
         reported.iter().filter_map(|row| LocalClaims::of(row, placement.as_ref()?, failover));
     let local: String = local.map(|claims| claims.text() + "\n").collect();
@@ -262,12 +268,16 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
         "data": found.as_ref().ok(), "lastOutage": outages.first(),
     });
-    let text =
-        screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
-            + &advice
-            + &data::screen(name, &found, &reported)
-            + &local
-            + &outages.first().map(last_outage).unwrap_or_default();
+    let text = screen(
+        (&stored, &opened),
+        placement.as_ref(),
+        &Silences::ask(client).await,
+        &stopping,
+        &incidents,
+    ) + &advice
+        + &data::screen(name, &found, &reported)
+        + &local
+        + &outages.first().map(last_outage).unwrap_or_default();
     app.output.value(&value, || text)?;
     Ok(Exit::Ok)
 }
@@ -299,14 +309,13 @@ async fn show_deleted(app: &App, client: &Client, name: &WorkloadName) -> Result
 }
 
 fn screen(
-    resource: &Resource,
+    (workload, opened): (&Workload, &Workload),
     placement: Option<&Placement>,
     silences: &Silences,
     stopping: &[Unconfirmed],
     incidents: &[Resource],
-) -> Result<String, Failure> {
-    let workload: Workload = from_resource(resource)?;
-    let mut text = facts(&workload, placement).render();
+) -> String {
+    let mut text = facts(workload, placement).render();
     if let Some(placement) = placement {
         text += &format!("\n{}", copies(placement, silences).render());
         if let Some(waiting) = &placement.waiting {
@@ -315,7 +324,7 @@ fn screen(
         }
     }
 
-    text += &volumes::note(&workload);
+    text += &volumes::note(opened);
     for copy in stopping {
         text += &format!("{}\n", copy.text(&workload.name));
     }
@@ -335,5 +344,5 @@ fn screen(
             text += &format!("  {decision}\n");
         }
     }
-    Ok(text)
+    text
 }

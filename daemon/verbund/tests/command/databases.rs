@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::two_clusters::{Page, Scene, TestCluster, workload};
 
 /// Returns a workload with the database `db`, and these objects.
-fn with_database(objects: &[Value]) -> Value {
+pub fn with_database(objects: &[Value]) -> Value {
     let cluster = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
         "spec": { "instances": 1, "storage": { "size": "1Gi" } } });
     let mut spec = workload(&[&[cluster], objects].concat());

@@ -23,10 +23,11 @@ fn secrets(letter: char) -> Vec<Value> {
     small.chain([object("Secret", "large", &large)]).collect()
 }
 
-/// Returns a workload with more than 700 objects, 64 names, 32 claims and a copied ConfigMap.
-fn suite() -> Value {
+/// Returns a workload with more than 700 objects, 64 names, 32 claims and a copied ConfigMap. Most
+/// objects have a value of this many bytes.
+fn suite(bytes: usize) -> Value {
     let settings =
-        |number| object("ConfigMap", &format!("c{number}"), &json!({ "a": "b".repeat(200) }));
+        |number| object("ConfigMap", &format!("c{number}"), &json!({ "a": "b".repeat(bytes) }));
     let claim = |name: &String| {
         json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": name },
             "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } } })
@@ -49,7 +50,7 @@ fn suite() -> Value {
     spec
 }
 
-fn fach() -> WorkloadName {
+pub fn fach() -> WorkloadName {
     "fach".parse().unwrap()
 }
 
@@ -58,7 +59,7 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
 }
 
 /// Returns the `data` of each object of a kind in a cluster, by name.
-fn contents(cluster: &TestCluster, kind: &str) -> BTreeMap<String, Value> {
+pub fn contents(cluster: &TestCluster, kind: &str) -> BTreeMap<String, Value> {
     let observed = block_on(cluster.simulated.observe(&[(fach(), [].into())].into())).unwrap();
     let copy = &observed[&fach()];
 
@@ -88,6 +89,16 @@ fn parts(scene: &Scene) -> BTreeSet<(String, String)> {
 #[test]
 #[ignore = "system: make test-system"]
 fn suite_fails_over_with_its_secrets_and_its_config_map() {
+    fail_over(&suite(200));
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn suite_of_a_mebibyte_fails_over_in_a_bundle() {
+    fail_over(&suite(1_500));
+}
+
+fn fail_over(suite: &Value) {
     let scene = Scene::new();
     let kind = ObjectKey::new("example.org/v1", "ldapUser", None, "").kind;
     let [nord, sued] =
@@ -97,7 +108,7 @@ fn suite_fails_over_with_its_secrets_and_its_config_map() {
     scene.apply("one", "Zone", "dvc.example", &zone).expect(0);
 
     let (at_nord, at_sued) = (scene.agent("nord-1", &nord), scene.agent("sued-1", &sued));
-    scene.apply("anna", "Workload", "fach", &suite()).expect(0);
+    scene.apply("anna", "Workload", "fach", suite).expect(0);
     let log =
         || scene.run("anna", "get data-copies fach -o json").expect(0).json()["status"].take();
     let (active, standby, at_active, _at_standby) = match log()["source"].as_str() {
@@ -107,7 +118,7 @@ fn suite_fails_over_with_its_secrets_and_its_config_map() {
     until_true("the suite did not start", || active.simulated.serving().get(&fach()) == Some(&1));
 
     let sealed = parts(&scene);
-    assert!(scene.apply("anna", "Workload", "fach", &suite()).expect(0).out.contains("unchanged"));
+    assert!(scene.apply("anna", "Workload", "fach", suite).expect(0).out.contains("unchanged"));
     assert!(sealed.len() >= 8 && parts(&scene) == sealed, "{sealed:?}");
 
     let (key, done) =
@@ -181,6 +192,7 @@ fn parts_of_secrets_change_together_with_the_document() {
     assert!(last.iter().map(|(name, _)| name).eq(["fach.manifest-secrets"]), "{last:?}");
 
     let file = scene.document("Workload", "fach", &workload(&next));
-    let said = scene.run("anna", &format!("apply -f {file} --plain-secrets")).expect(1);
+    let said =
+        scene.run("anna", &format!("apply -f {file} --plain-secrets --seal=false")).expect(1);
     assert!(said.all().contains("the limit is 256"), "{}", said.all());
 }

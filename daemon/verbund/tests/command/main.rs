@@ -4,6 +4,7 @@
 
 mod administrators;
 mod alarms;
+mod bundles;
 mod census;
 mod certificates;
 mod chart;

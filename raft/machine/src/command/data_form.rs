@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 use verbund_model::Refusal;
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::{Data, FailoverAuthority, FenceLevel, Mode, Postgres, WorkloadSpec};
+use verbund_model::resource::{
+    Bundle, Data, FailoverAuthority, FenceLevel, Mode, Postgres, WorkloadSpec,
+};
 
 use super::form;
 use crate::command_context::{invalid, within};
@@ -143,7 +145,8 @@ fn check_database(spec: &WorkloadSpec, data: &Postgres, format: u32) -> Result<(
     }
 
     // A workload with secrets is created without manifests, and gets them after its secrets.
-    let mut found = spec.manifests.is_empty();
+    // The manifests of a bundle are checked where it is opened.
+    let mut found = spec.manifests.is_empty() || Bundle::of(&spec.manifests).is_some();
     for (number, manifest) in spec.manifests.iter().enumerate() {
         let (field, manifest) = (format!("spec.manifests[{number}]"), manifest.to_value());
         let items = manifest["items"]

@@ -10,6 +10,7 @@ use verbund_model::{Accepted, Refusal, SecretName, SiteName, WorkloadName};
 
 use crate::Held;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::format::BUNDLES;
 use crate::limits::{MAX_CIPHERTEXT, MAX_RECIPIENTS};
 use crate::object::label;
 use crate::state::State;
@@ -32,6 +33,7 @@ impl CommandContext<'_> {
         let (organisation, release) =
             (owner.organisation.clone(), self.prepare_release(workload, Some(owner))?);
         let key = (workload.clone(), name.clone());
+        self.state.check_not_bundle(&key)?;
         let old = self.state.find::<SealedSecret>(&key).map(|found| &found.value);
 
         let last = old.map_or(0, |old| old.sealed.revision);
@@ -90,7 +92,8 @@ impl CommandContext<'_> {
         let (version, mut secret) = (found.version, found.value.clone());
 
         let what = label::<SealedSecret>(&key);
-        if !secret.delegated {
+        let is_for_itself = self.state.format() >= BUNDLES && recipients.keys().eq([site]);
+        if !secret.delegated && !is_for_itself {
             return Err(conflict(phrase::sealed_by_operator(what)));
         }
         if !secret.sealed.recipients.contains_key(site) {
@@ -123,6 +126,7 @@ impl CommandContext<'_> {
     pub(crate) fn delete_secret(&mut self, workload: &WorkloadName, name: &SecretName) -> Decision {
         let key = (workload.clone(), name.clone());
         self.existing::<SealedSecret>(&key)?;
+        self.state.check_not_bundle(&key)?;
         if self
             .living(workload)
             .is_ok_and(|workload| workload.spec.sealed().any(|needed| needed == name))

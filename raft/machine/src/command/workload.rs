@@ -26,6 +26,7 @@ impl CommandContext<'_> {
     ) -> Decision {
         let name = &workload.name.clone();
         self.state.check_applied(&workload)?;
+        self.state.check_uploaded(&workload)?;
         let old = self.state.find::<Workload>(name);
         if let Some(old) = old.filter(|old| old.value == workload) {
             return Ok(Accepted::Unchanged { version: old.version });
@@ -62,6 +63,7 @@ impl CommandContext<'_> {
         if new_database {
             self.delete_replication(name);
         }
+        self.finish_upload(&workload);
         self.apply_data_copy(&workload);
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
 
@@ -128,6 +130,7 @@ impl CommandContext<'_> {
         for site in self.state.index.vetoes.of(name) {
             self.delete::<LicenceVeto>(&(site, name.clone()));
         }
+        self.delete_bundles(name, &[]);
         self.forget_secrets_without_data(name);
         self.delete_incidents(name);
         for change in self.state.index.changes.of(name) {
@@ -231,6 +234,7 @@ impl State {
         }
 
         inventory.put_workload(workload);
+        self.uploaded_key(workload).into_iter().for_each(|key| inventory.put_secret(key));
         self.ordered_consent(&workload.name)
             .iter()
             .for_each(|consent| inventory.put_consent(consent));

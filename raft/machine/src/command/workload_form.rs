@@ -12,7 +12,7 @@ use super::form;
 use super::maintenance::check_maintenance;
 use super::manifest::Allowed;
 use crate::command_context::{invalid, within};
-use crate::limits::{MAX_COPIES, MAX_LIST, MAX_STOP_BUDGET};
+use crate::limits::{MAX_COPIES, MAX_LIST, MAX_STOP_BUDGET, WorkloadLimits};
 use crate::state::State;
 
 impl State {
@@ -47,16 +47,8 @@ impl State {
             return Err(invalid("spec.sealedManifests", phrase::sealed_twice(both)));
         }
 
-        within(
-            || phrase::number_of("spec.manifests"),
-            spec.manifests.len() as u64,
-            limits.manifests,
-        )?;
-        let guarded = matches!(spec.mode, Mode::Exclusive { fence: FenceLevel::Guard });
-        let allowed =
-            Allowed { workload: name, secrets: &spec.secrets, guarded, kinds: limits.kinds };
-        for (at, document) in spec.manifests.iter().enumerate() {
-            allowed.check(&format!("spec.manifests[{at}]"), document)?;
+        if !self.check_declared(spec)? {
+            check_manifests(name, spec, limits)?;
         }
 
         check_data(spec, self.format())?;
@@ -84,6 +76,21 @@ impl State {
         }
         Ok(())
     }
+}
+
+pub(super) fn check_manifests(
+    name: &WorkloadName,
+    spec: &WorkloadSpec,
+    limits: WorkloadLimits,
+) -> Result<(), Refusal> {
+    within(|| phrase::number_of("spec.manifests"), spec.manifests.len() as u64, limits.manifests)?;
+    let guarded = matches!(spec.mode, Mode::Exclusive { fence: FenceLevel::Guard });
+    let allowed = Allowed { workload: name, secrets: &spec.secrets, guarded, kinds: limits.kinds };
+    for (at, document) in spec.manifests.iter().enumerate() {
+        allowed.check(&format!("spec.manifests[{at}]"), document)?;
+    }
+
+    Ok(())
 }
 
 /// The guard ends the program one stop budget before the lease ends, and renewing the lease needs

@@ -8,6 +8,7 @@ mod administrators;
 mod admissions;
 mod appointments;
 mod authority;
+mod bundles;
 mod bytes;
 mod coordinators;
 mod crypto;

@@ -10,7 +10,7 @@ use data_encoding::HEXLOWER;
 use verbund_identity::{Envelope, Statement};
 use verbund_machine::Entry;
 use verbund_model::catalogue::OrderStep;
-use verbund_model::resource::{Millis, SignIn, UserRole};
+use verbund_model::resource::{BundlePart, Millis, SignIn, UserRole};
 use verbund_model::view::Kind;
 use verbund_model::{Command, Outcome, Refusal, WrittenResource};
 
@@ -117,6 +117,19 @@ fn sign_in_cannot_delete_a_kept_secret() {
     let refusal = scenario.refused_everywhere(&key, delete("db")).to_string();
     assert!(refusal.contains("needs a personal key"), "{refusal}");
     scenario.federation.act(&owner, delete("db"));
+}
+
+#[test]
+fn sign_in_uploads_bundles_only_for_its_workloads() {
+    let mut scene = Scene::new();
+    let key = scene.sign_in(&[UserRole::Softwarebetreiber]);
+    let [first, _] = crate::bundles::parts(&scene.market.scenario, 1, &["nord"]);
+
+    for (workload, is_lent) in [("d", true), ("other", false)] {
+        let part =
+            BundlePart { workload: name(workload), organisation: name("b"), ..first.clone() };
+        assert_eq!(scene.is_authorised(&key, Command::UploadBundle(part)), is_lent);
+    }
 }
 
 pub fn with_one(market: Market) -> Market {

@@ -586,4 +586,13 @@ sentences! {
     release_deletes_consent(workload, customer) "a sign-in cannot delete {workload}, which has the customer {customer}";
     release_moves_copy(workload, cluster) "this release would move {workload} away from {cluster}; that needs a personal key";
     consent_binds_customer(workload, customer) "the customer of {workload} cannot change while the consent of {customer} exists; the customer must withdraw it first";
+
+    // Bundles.
+    name_of_bundle() "'bundle-' and 16 hexadecimal digits";
+    bundle_key() "the first part, and no other, must have a secret in revision 1 with the one value 'key'";
+    bundle_named_once() "the only manifest and sealedManifests must name the same bundle, and nothing else may name one";
+    bundle_incomplete(bundle) "{bundle} is missing or incomplete; another upload may have replaced it";
+    bundle_is_fixed(bundle) "{bundle} is the key of a bundle, and changes only with its workload";
+    bundle_undeclared() "the manifests have more than their bundle declares";
+    uploads_of_organisation() "the organisation's number of unfinished bundles";
 }

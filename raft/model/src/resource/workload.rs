@@ -137,7 +137,8 @@ pub struct WorkloadSpec {
     /// these manifests.
     #[serde(default)]
     pub sealed_manifests: BTreeSet<SecretName>,
-    /// Kubernetes objects to apply, such as a Deployment.
+    /// Kubernetes objects to apply, such as a Deployment. If they are in a bundle, the only item is
+    /// an object with the field `bundle`.
     pub manifests: Vec<Document>,
 }
 

@@ -43,7 +43,12 @@ pub async fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         Some(kind) => ui.live.whole(kind, input.get("name")).await?,
         None => None,
     };
-    let text = known.as_deref().map(document).transpose()?.unwrap_or_default();
+    let mut known = known.map(std::sync::Arc::unwrap_or_clone);
+    if let Some(resource) = &mut known {
+        verbund_operations::workloads::bundle::open_resource(&ui.client, resource).await?;
+    }
+
+    let text = known.as_ref().map(document).transpose()?.unwrap_or_default();
     Ok(Page {
         title: t!("page-apply"),
         lead: vec![Block::Text(t!("page-apply-text"))],

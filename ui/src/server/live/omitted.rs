@@ -5,11 +5,12 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::Workload;
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::workloads::ticket;
+use verbund_operations::workloads::{bundle, ticket};
 use verbund_texts::t;
 
 use super::Live;
@@ -49,7 +50,13 @@ impl Live {
         }
 
         let Some(read) = self.whole(Kind::Workload, name).await? else { return Ok(None) };
-        let workload: Arc<Workload> = Arc::new(from_resource(&read)?);
+        let stored: Workload = from_resource(&read)?;
+        let workload = match bundle::open(&self.client, stored.clone()).await {
+            Ok(opened) => Arc::new(opened),
+            Err(refused) if refused.kind() == Some(ProblemKind::NotAuthorised) => Arc::new(stored),
+            // A recipient may answer the next time.
+            Err(_) => return Ok(Some(Arc::new(stored))),
+        };
 
         let kept = &mut self.fetched.lock().workloads;
         kept.push_back((read.metadata.resource_version, Arc::clone(&workload)));

@@ -275,3 +275,55 @@ fn secret_can_be_sealed_in_parts() {
         secret::tellable(&format!("web: cannot log in with hunter2hunter2 ({password})"), &copy);
     assert_eq!(said, "web: cannot log in with <not shown> (<not shown>)");
 }
+
+const BUNDLE: &str = "bundle-0123456789abcdef";
+
+fn with_bundle() -> DesiredCopy {
+    DesiredCopy {
+        sealed_manifests: [opened(BUNDLE, "", &[])].into(),
+        ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment(), config_map()])
+    }
+}
+
+#[test]
+fn closed_bundle_leaves_all_objects() {
+    let mut toy = Toy::default();
+    assert_eq!(settled(&mut toy, &with_bundle()), CopyPhase::Ready);
+
+    let sealed_manifests = [closed(BUNDLE, "")].into();
+    let shut = DesiredCopy { manifests: [].into(), sealed_manifests, ..with_bundle() };
+    assert_ne!(settled(&mut toy, &shut), CopyPhase::Ready);
+    assert!(live(&toy, "ConfigMap", "settings").is_some());
+    assert!(secret::for_log("Deployment web", &shut).ends_with("the token is away"));
+}
+
+#[test]
+fn log_gets_only_the_class_of_a_bundles_reason() {
+    let hook = format!("{}Job web has failed", crate::hooks::FAILED);
+    let level = format!("web: this cluster {}", crate::pod_security::LEVEL_REFUSED);
+
+    for (reason, class) in [
+        ("Job web", "sealed"),
+        (&hook, crate::hooks::FAILED),
+        (&level, "Pod Security level baseline"),
+    ] {
+        let logged = secret::for_log(reason, &with_bundle());
+        assert!(logged.contains(class) && !logged.contains("web"), "{logged}");
+        assert_eq!(secret::for_log(reason, &copy(PARALLEL, DesiredRole::Active, 1, &[])), reason);
+    }
+}
+
+#[test]
+fn agent_of_release_0_4_gets_an_error_and_no_part_of_a_bundle() {
+    let mut toy = Toy::default();
+    settled(&mut toy, &with_bundle());
+
+    let older = crate::older::protect(&with_bundle()).unwrap();
+    let said = settled(&mut toy, &older);
+
+    assert!(older.manifests.is_empty() && live(&toy, "ConfigMap", "settings").is_some());
+    assert!(
+        matches!(&said, CopyPhase::Starting { reason } if reason.contains("too old for bundles")),
+        "{said:?}"
+    );
+}

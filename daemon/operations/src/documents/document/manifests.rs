@@ -6,7 +6,7 @@ use serde_json::Value;
 use verbund_agent_core::manifest::{self, Manifest, Rules};
 use verbund_agent_core::{ObjectKey, names};
 use verbund_identity::envelope::MAX_PAYLOAD;
-use verbund_model::resource::Workload;
+use verbund_model::resource::{Bundle, Workload};
 use verbund_texts::t;
 
 use super::{faults, pod_security};
@@ -48,11 +48,25 @@ pub fn judge(workload: &Workload) -> Result<(), String> {
     faults::all(wrong)
 }
 
+/// Fails if a workload does not even fit into a bundle.
+fn check_size(Workload { spec, .. }: &Workload) -> Result<(), String> {
+    let bytes: usize = spec.manifests.iter().map(|manifest| manifest.len() + 1).sum();
+    if bytes > Bundle::MAX_BYTES + 1 {
+        return Err(t!("manifest-large", found = bytes >> 10, most = Bundle::MAX_BYTES >> 10));
+    }
+    Ok(())
+}
+
 /// Fails if a workload does not fit into a statement.
-pub(crate) fn check_size(workload: &Workload) -> Result<(), String> {
+pub(crate) fn check_plain_size(workload: &Workload) -> Result<(), String> {
     let bytes = serde_json::to_vec(workload).map_or(0, |bytes| bytes.len());
     if bytes > MAX_BYTES {
-        return Err(t!("manifest-large", found = bytes >> 10, most = MAX_PAYLOAD >> 10));
+        return Err(t!(
+            "bundle-needed",
+            workload = workload.name.as_str(),
+            found = bytes >> 10,
+            most = MAX_PAYLOAD >> 10
+        ));
     }
     Ok(())
 }

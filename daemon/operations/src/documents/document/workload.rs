@@ -130,6 +130,9 @@ pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Descr
         spec["requirements"]["amounts"] = json!({});
     }
     let (mut workload, sources) = outline(name, spec, origin)?;
+    if let Some(bundle) = workload.spec.bundle() {
+        return Err(t!("bundle-in-document", workload = name, bundle = bundle.as_str()));
+    }
 
     let Objects { all, mut wrong, notes, decrypted } = sources.objects(&workload, origin)?;
     let (left_out, mut kept): (Vec<_>, Vec<_>) =

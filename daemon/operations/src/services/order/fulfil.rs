@@ -30,9 +30,10 @@ use super::{Due, Found, step_word};
 use crate::action::{Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::services::catalogue;
+use crate::workloads::apply::Sealing;
 use crate::workloads::secret::recipients;
 use crate::workloads::secret::setting::Values;
-use crate::workloads::{placing, secret};
+use crate::workloads::{bundle, placing, secret};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a command waits for a workload to start, to stop, or to be cleared.
@@ -142,13 +143,25 @@ impl Provider<'_> {
 
     /// Returns the workload that is copied. It may have changed since the start, so this checks it
     /// again.
-    async fn template(self, keys: &OrderKeys, offer: Option<&Offer>) -> Result<Workload, Failure> {
+    async fn template(
+        self,
+        keys: &OrderKeys,
+        offer: Option<&Offer>,
+    ) -> Result<(Workload, Sealing), Failure> {
         let template = placing::workload(self.client, &self.delivery.workload).await?;
         if template.organisation != keys.organisation {
             let (workload, owner) = (template.name.as_str(), template.organisation.as_str());
             return Err(Failure::new(t!("delivery-foreign", workload = workload, owner = owner)));
         }
-        self.delivery.check(&template, offer).map(|()| template)
+
+        let sealing = Sealing::like(self.client, &template).await?;
+        let template = bundle::open(self.client, template).await?;
+        self.delivery.check(&template, offer).map(|()| (template, sealing))
+    }
+
+    /// Returns a workload with its manifests.
+    async fn opened(self, name: &WorkloadName) -> Result<Workload, Failure> {
+        bundle::open(self.client, placing::workload(self.client, name).await?).await
     }
 
     /// Reads an order. Fails if it is of another entry or provider.
@@ -256,8 +269,7 @@ impl Provider<'_> {
         let before = self.known_access(&order, keys).await?;
         // The export comes first, so that nothing has changed if it fails.
         if let Some(to) = export {
-            let (parcel, workload) =
-                (Parcel::new()?, placing::workload(self.client, &order.name).await?);
+            let (parcel, workload) = (Parcel::new()?, self.opened(&order.name).await?);
             self.delivery.run(Job::Export, &order.name, &before, &parcel.data()).await?;
             let (_, present) =
                 catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
@@ -267,7 +279,7 @@ impl Provider<'_> {
             };
         }
 
-        let original = self.original(&order, keys, &offer).await?;
+        let (original, sealing) = self.original(&order, keys, &offer).await?;
         let mut document =
             self.delivery.document(&original, &order.name, plan, &request.parameters);
         document["spec"]["customer"] = json!(order.customer);
@@ -293,7 +305,7 @@ impl Provider<'_> {
 
         // A new service has no data yet.
         let accepted = Vec::from_iter(is_new.then_some(Loss::EmptyVolumes));
-        match self.start(&order.name, &document, &secrets, &accepted).await {
+        match self.start(&order.name, &document, &secrets, &sealing, &accepted).await {
             Ok(None) => {}
             Ok(Some(reason)) => return Ok(Progress::Waits(reason)),
             Err(SubmitError::Failed(failure)) => return Err(failure),
@@ -365,16 +377,17 @@ impl Provider<'_> {
         order: &Order,
         keys: &OrderKeys,
         offer: &Offer,
-    ) -> Result<Arc<Workload>, Failure> {
-        let own = self.client.named(Kind::Workload, order.name.as_str()).await?;
+    ) -> Result<(Workload, Sealing), Failure> {
+        let own = self.client.named::<Workload>(Kind::Workload, order.name.as_str()).await?;
         if let Some(own) =
             own.filter(|_| order.activated.is_some() && offer.version == order.version)
         {
-            return Ok(own);
+            let sealing = Sealing::like(self.client, &own).await?;
+            return Ok((bundle::open(self.client, Arc::unwrap_or_clone(own)).await?, sealing));
         }
         let present = catalogue::offer(self.client, &order.entry, None).await.ok();
         let is_present = present.is_some_and(|(_, present)| present.version == offer.version);
-        self.template(keys, is_present.then_some(offer)).await.map(Arc::new)
+        self.template(keys, is_present.then_some(offer)).await
     }
 
     /// Returns the order's access data. Fails if the workload has a password that is missing there,
@@ -453,7 +466,7 @@ impl Provider<'_> {
         if found.order.state != OrderState::Providing && !found.order.serves(now()) {
             return Ok(idle(&found.order, None));
         }
-        let workload = placing::workload(self.client, name).await?;
+        let workload = self.opened(name).await?;
         let secrets = self.delivery.secrets(&workload, &Access::new());
         self.seal(&workload, &secrets, Some(Values::New)).await?;
         set_access(

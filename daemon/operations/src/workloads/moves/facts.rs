@@ -52,7 +52,7 @@ pub(super) struct Facts {
 
 impl Facts {
     pub async fn read(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
-        let before = PlacedWorkload::read(client, name).await?;
+        let before = PlacedWorkload::read_opened(client, name).await?;
         let replication = database::replication(client, &before.workload).await?;
         let copy = files::data_copy(client, &before.workload).await?;
         let arrived =

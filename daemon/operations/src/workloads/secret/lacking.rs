@@ -10,7 +10,7 @@ use verbund_model::view::Kind;
 use verbund_model::{SecretName, SiteName, WorkloadName};
 use verbund_texts::{listed, t};
 
-use super::outline::{Needs, SecretOutline};
+use super::outline::{Needs, SecretOutline, Source};
 use crate::cache::lists::Lists;
 use crate::workloads::why::failed;
 
@@ -68,7 +68,9 @@ async fn each(lists: &impl Lists, report: &Report) -> Result<Vec<String>, Failur
         };
         let command = secret.resealing(&needs.source(name), &sites);
         let (name, sites) = (format!("{workload}.{name}"), listed(sites));
-        if secret.delegated {
+        if needs.source(&secret.name) == Source::Bundle {
+            t!("bundle-lacking", workload = workload.as_str(), sites = sites, command = command)
+        } else if secret.delegated {
             t!("lacking-at-site", secret = name, sites = sites, command = command)
         } else {
             t!("lacking-with-values", secret = name, sites = sites, command = command)

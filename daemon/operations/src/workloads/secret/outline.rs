@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 use verbund_client::failure::Failure;
-use verbund_model::resource::{Data, Mode, SealedSecret, Standby, Workload};
+use verbund_model::resource::{Bundle, Data, Mode, SealedSecret, Standby, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{OrgName, SecretName, SiteName, WorkloadName};
 
@@ -87,7 +87,7 @@ impl SecretOutline {
             Source::Authority if self.delegated => {
                 format!("verbund secret set {name} --workload {workload} --new-ca")
             }
-            Source::Manifests | Source::Authority => apply(workload),
+            Source::Bundle | Source::Manifests | Source::Authority => apply(workload),
             Source::Copy(_) => format!("verbund describe secret {name} --workload {workload}"),
             Source::Unused => format!("verbund delete secret {name} --workload {workload}"),
         }
@@ -125,6 +125,8 @@ pub enum Source {
     Given,
     /// They are Secrets among the manifests.
     Manifests,
+    /// It is the key of the bundle with the workload's manifests.
+    Bundle,
     /// A chart generates them.
     Generated,
     /// They are the CA of the workload's database.
@@ -183,6 +185,8 @@ impl Needs {
 
         if authority.as_ref() == Some(name) {
             Source::Authority
+        } else if Bundle::is_name(name.as_str()) {
+            Source::Bundle
         } else if self.sealed_manifests.contains(name) && holds_only_secrets(name) {
             if holds_generated_values(name) { Source::Generated } else { Source::Manifests }
         } else if self.sealed().any(|needed| needed == name) {

@@ -37,8 +37,22 @@ pub(crate) async fn fitting(
     workload: &WorkloadName,
     ignored: &[Rule],
 ) -> Result<Recipients, Failure> {
+    let recipients = in_report(client, client.why(workload).await?.value, ignored).await?;
+    if recipients.is_empty() {
+        return Err(Failure::new(t!("secret-nowhere", workload = workload.to_string()))
+            .remedy(t!("secret-nowhere-remedy", workload = workload.to_string()))
+            .exit_with(Exit::NotPlaceable));
+    }
+    Ok(recipients)
+}
+
+/// Returns the sites at which a report's workload might run, if the `ignored` rules did not apply.
+pub(crate) async fn in_report(
+    client: &Client,
+    mut report: Report,
+    ignored: &[Rule],
+) -> Result<Recipients, Failure> {
     let all = super::sites(client).await?;
-    let mut report = client.why(workload).await?.value;
     report
         .clusters
         .iter_mut()
@@ -46,15 +60,13 @@ pub(crate) async fn fitting(
 
     let fitting = might_run(&report).filter_map(|name| all.iter().find(|site| site.name == *name));
     let recipients = fitting.filter(|site| site.standing.is_member());
-    let recipients: Recipients =
-        recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect();
+    Ok(recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect())
+}
 
-    if recipients.is_empty() {
-        return Err(Failure::new(t!("secret-nowhere", workload = workload.to_string()))
-            .remedy(t!("secret-nowhere-remedy", workload = workload.to_string()))
-            .exit_with(Exit::NotPlaceable));
-    }
-    Ok(recipients)
+/// Returns true if a secret is sealed for the present keys of all these sites.
+pub(crate) fn can_open(secret: &SealedSecret, sites: &Recipients) -> bool {
+    let sealed_for = |site| secret.sealed.recipients.get(site).map(|recipient| &recipient.key);
+    sites.iter().all(|(site, key)| sealed_for(site) == Some(key))
 }
 
 /// Returns the recipients of a secret that are still members, with their present keys.

@@ -22,8 +22,8 @@ use super::NameReplies;
 use crate::cache::lists::Lists;
 use crate::workloads::files::Arrived;
 use crate::workloads::files::overview::{Volume, WITH_STATUS, volumes};
-use crate::workloads::plan;
 use crate::workloads::silence::Silences;
+use crate::workloads::{bundle, placing, plan, secret};
 
 /// The fields of a workload that the checks on the state need. It has no manifests, because these
 /// are large.
@@ -284,7 +284,20 @@ impl Details {
 
     /// Asks the API server of the standby whether it would accept the workload as an active copy.
     pub async fn try_manifests(&mut self, client: &Client, standby: &ClusterName) {
-        let answers = plan::try_at(client, &self.workload, standby).await;
+        let answers = async {
+            let workload = bundle::open(client, self.workload.clone()).await?;
+            let stored = placing::workload(client, &workload.name).await?;
+            let to = match stored.spec.bundle() {
+                Some(name) => {
+                    let (_, key) = secret::existing(client, &stored.name, name).await?;
+                    Some(secret::recipients::present(client, &key).await?)
+                }
+                None => None,
+            };
+            plan::try_at(client, &workload, standby, to.as_ref()).await
+        };
+        let answers = answers.await;
+
         self.tried = Some(match answers.map(|answers| answers.into_iter().next()) {
             Err(failure) => Err(failure.problem().to_owned()),
             Ok(Some(plan::Tried { failed: Some(failed), .. })) => Err(failed.detail),

@@ -6,7 +6,7 @@ use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_keys::{SiteKeys, StoredKey, TokenUri};
 use verbund_model::resource::SealedSecret;
-use verbund_site::keys::sealing::{check_needless, prepare, settle};
+use verbund_site::keys::sealing::{Next, check_needless, prepare, settle};
 use verbund_site::local_site::own_site;
 use verbund_texts::t;
 
@@ -48,10 +48,11 @@ pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
     }
 
     app.confirm(&t!("confirm-rotate-sealing", site = site.name.to_string()), rotate.confirm.yes)?;
-    let (key, change) = prepare(&site, &local, rotate.custody, &app.passphrases(), &mut say)?;
-    let exit = app.change(&client, change).await?;
+    let Next { key, announcement, resealing } =
+        prepare(&client, &site, &local, rotate.custody, &app.passphrases(), &mut say).await?;
+    let exit = app.change(&client, announcement).await?;
 
-    let left = settle(&client, site, &keys, key).await?;
+    let left = settle(&client, site, &keys, key, resealing).await?;
     if left.is_empty() {
         say(&t!("keys-sealing-done"));
         return Ok(exit);

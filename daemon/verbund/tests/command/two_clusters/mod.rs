@@ -24,7 +24,7 @@ pub use self::page::Page;
 use crate::sites::{admit, new_site, two_sites};
 
 pub struct Scene {
-    _daemons: [Process; 2],
+    pub daemons: Vec<Process>,
     pub sites: [Site; 2],
     pub cli: UserCli,
 }
@@ -47,7 +47,7 @@ impl Scene {
     pub fn new() -> Self {
         let cli = UserCli::temporary().unwrap();
         let (sites, daemons) = two_sites(&cli);
-        let scene = Self { _daemons: daemons, sites, cli };
+        let scene = Self { daemons: daemons.into(), sites, cli };
 
         scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
         for (site, (user, organisation, latitude)) in

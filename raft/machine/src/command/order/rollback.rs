@@ -19,7 +19,7 @@ const NOT_RESTORED: &str = "a change was refused halfway; the provider must rest
 /// The workload of an order when a change was approved. The row exists as long as the order has a
 /// wanted change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct BeforeChange(Workload);
+pub(crate) struct BeforeChange(pub(crate) Workload);
 
 impl Row for BeforeChange {
     const TAG: u8 = 76;

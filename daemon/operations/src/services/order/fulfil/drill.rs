@@ -23,6 +23,7 @@ use crate::services::order::jobs::Job;
 use crate::services::order::sealed::Access;
 use crate::services::order::transfer::Parcel;
 use crate::services::{catalogue, order};
+use crate::workloads::apply::Sealing;
 
 impl Provider<'_> {
     /// Runs a drill, and records it in the order if the check succeeds.
@@ -45,7 +46,7 @@ impl Provider<'_> {
             format!("drill-{}", sha256(name.as_str().as_bytes()).short()).parse()?;
         // The customer's consent is for the order's workload only, so this one requires the same
         // sites by itself.
-        let original = self.original(order, &keys, &offer).await?;
+        let (original, sealing) = self.original(order, &keys, &offer).await?;
         let mut document = self.delivery.document(&original, &second, plan, &request.parameters);
         document["spec"]["customer"] = Value::Null;
         let consent = self.client.named::<Consent>(Kind::Consent, name.as_str()).await?;
@@ -56,9 +57,8 @@ impl Provider<'_> {
         self.remove(&second, &keys.organisation).await?;
         let (began, parcel) = (Instant::now(), Parcel::new()?);
         self.delivery.run(Job::Export, name, &access, &parcel.data()).await?;
-        let restored = self
-            .restore(&second, &document, &self.delivery.secrets(&original, &Access::new()), &parcel)
-            .await;
+        let secrets = self.delivery.secrets(&original, &Access::new());
+        let restored = self.restore(&second, &document, &secrets, &sealing, &parcel).await;
         let seconds = u32::try_from(began.elapsed().as_secs()).unwrap_or(u32::MAX);
         let removed = self.remove(&second, &keys.organisation).await;
         restored.and(removed)?;
@@ -71,10 +71,12 @@ impl Provider<'_> {
         second: &WorkloadName,
         document: &Value,
         secrets: &Secrets,
+        sealing: &Sealing,
         parcel: &Parcel,
     ) -> Result<(), Failure> {
-        let start =
-            async || Ok(self.start(second, document, secrets, &[Loss::EmptyVolumes]).await?);
+        let start = async || {
+            Ok(self.start(second, document, secrets, sealing, &[Loss::EmptyVolumes]).await?)
+        };
         self.until(second, start).await?;
         let access = self.delivery.access(document, secrets);
         self.delivery.run(Job::Restore, second, &access, &parcel.data()).await?;

@@ -20,7 +20,7 @@ use crate::action::{Loss, SubmitError};
 use crate::documents::document::{Access, Origin};
 use crate::resource;
 use crate::services::order::delivery::Secrets;
-use crate::workloads::apply::{self, How, RequestedChanges};
+use crate::workloads::apply::{self, How, RequestedChanges, Sealing, SecretsAmong};
 use crate::workloads::secret::setting::Values;
 use crate::workloads::secret::{SecretToSeal, recipients};
 use crate::workloads::silence::Silences;
@@ -39,6 +39,7 @@ impl Provider<'_> {
         name: &WorkloadName,
         document: &Value,
         secrets: &Secrets,
+        sealing: &Sealing,
         accepted: &[Loss],
     ) -> Result<Option<String>, SubmitError<MissingVolumes>> {
         let (client, mut tell) = (self.client, self.tell);
@@ -50,11 +51,21 @@ impl Provider<'_> {
         };
         let requested = RequestedChanges::read(vec![document.clone().into()], origin, &mut |_| {})?;
 
-        let mut preview = apply::preview(client, requested, How::default(), accepted).await?;
+        let how = How {
+            secrets: SecretsAmong { sealing: sealing.clone(), ..SecretsAmong::default() },
+            ..How::default()
+        };
+        let mut preview = apply::preview(client, requested, how, accepted).await?;
         preview.notes.iter().for_each(|note| tell(note));
         // The change of another order can take the room before this one is submitted.
         preview.bind_plan();
-        for applied in apply::submit(client, preview, accepted, &mut tell).await? {
+        let all = match apply::submit(client, preview, accepted, &mut tell).await {
+            Err(SubmitError::Failed(nowhere)) if nowhere.exit() == Exit::NotPlaceable => {
+                return Ok(Some(t!("order-waits-for-cluster")));
+            }
+            all => all?,
+        };
+        for applied in all {
             applied.result?;
         }
 
