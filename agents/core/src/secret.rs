@@ -1,13 +1,13 @@
 //! Secrets of a copy: the site's daemon opens them, and the agent creates them in the workload's
 //! namespace.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use data_encoding::BASE64;
 use serde_json::{Map, Value, json};
-use verbund_model::Document;
 use verbund_model::resource::ApiKind;
+use verbund_model::{Document, neighbours};
 
 use crate::desired::{DesiredCopy, DesiredSecret, SecretContent, SecretText};
 use crate::object::{Object, ObjectKey, Origin, owner};
@@ -65,6 +65,13 @@ impl DesiredSecret {
             );
         }
         Ok(all)
+    }
+
+    /// Returns the host names in its manifests. No agent applies manifests that it cannot read, so
+    /// those have none.
+    #[must_use]
+    pub fn hosts(&self) -> BTreeSet<String> {
+        neighbours::hosts(self.manifests().unwrap_or_default().iter().map(|(_, one)| one))
     }
 
     /// Returns the key of its Kubernetes Secret.

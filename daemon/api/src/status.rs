@@ -17,6 +17,10 @@ pub const NODE_AWAY: &str = "node-away";
 pub const EXPIRES_SOON: Millis = 60 * 24 * 60 * 60 * 1000;
 /// The alarm that a cluster has exclusive workloads, but holds no lease.
 pub const NO_LEASE: &str = "no-lease";
+/// The warning that a workload has a host name which another organisation has, too.
+pub const HOSTS_SHARED: &str = "hosts-shared";
+/// The warning that a namespace keeps labels or annotations which its cluster does not allow.
+pub const NAMESPACE_KEYS_KEPT: &str = "namespace-keys-kept";
 
 /// Id, name and generation of the federation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

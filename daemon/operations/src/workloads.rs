@@ -18,6 +18,7 @@ pub mod hooks;
 pub mod kept;
 pub mod logs;
 pub mod moves;
+mod neighbours;
 pub mod outage;
 pub mod placing;
 pub mod plan;

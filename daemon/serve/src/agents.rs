@@ -1,7 +1,8 @@
 //! The service for the agents of this site's clusters, behind `verbund-agent-link`.
 
 mod certify;
-mod desired;
+pub(crate) mod desired;
+mod hosts;
 mod opened;
 #[cfg(test)]
 mod owners;

@@ -35,6 +35,7 @@ mod lists;
 mod logging;
 mod metrics;
 mod names;
+mod neighbours;
 mod notice;
 mod notify;
 mod peer_query;

@@ -149,6 +149,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
             .chain(of_volumes.warnings)
+            .chain(super::neighbours::warnings(&state))
             .collect(),
         alarms: excluded::alarm(node, &about.site)
             .into_iter()

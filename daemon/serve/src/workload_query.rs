@@ -24,11 +24,12 @@ use verbund_api::wire::ReportQuery;
 use verbund_identity::AskedBy;
 use verbund_machine::{FORMAT, State};
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::CopyRole;
+use verbund_model::resource::{CopyRole, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, NodeId, Refusal, SiteName};
 use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
 
+use crate::agents::desired::allowed_manifests;
 use crate::rules::Measurer;
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
@@ -279,7 +280,14 @@ impl Inquirer {
                 "user requested removal of the data that a copy left on a cluster");
         }
 
-        self.0.questions.ask(cluster, question).await.map_or_else(Said::from, Said::Found)
+        // A dry run can create the namespace.
+        let mut question = question.clone();
+        if let (Question::DryRun(asked), Some(held)) = (&mut question, state.cluster(cluster)) {
+            let Workload { name, spec, .. } = &mut asked.workload;
+            spec.manifests = allowed_manifests(&state, &held.value, name, &spec.manifests);
+        }
+
+        self.0.questions.ask(cluster, &question).await.map_or_else(Said::from, Said::Found)
     }
 }
 

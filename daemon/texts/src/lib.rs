@@ -74,6 +74,7 @@ files!(
     "logs.ftl",
     "members.ftl",
     "moves.ftl",
+    "neighbours.ftl",
     "notice.ftl",
     "order.ftl",
     "outage.ftl",

@@ -60,6 +60,9 @@ pub const SNAPSHOTS: u32 = 8;
 pub const MOVE_LIMITS: u32 = 8;
 /// From this format on, the policy `federation` can restrict reads, and sets budgets.
 pub const NEED_TO_KNOW: u32 = 8;
+/// From this format on, a host name in manifests belongs to one organisation, and a namespace gets
+/// only the labels and annotations that its cluster allows.
+pub const NEIGHBOURS: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.

@@ -18,6 +18,7 @@ use verbund_planner::Inventory;
 pub(crate) use self::orders::Due;
 use self::orders::Orders;
 use crate::command::LastPlaces;
+use crate::neighbours::Claims;
 use crate::object::Object;
 
 #[derive(Clone, Debug, Default)]
@@ -60,6 +61,7 @@ pub(crate) struct Index {
     pub(crate) hosts: OrdMap<HostName, WorkloadName>,
     /// The names of workloads below each name.
     pub(crate) hosts_below: Sets<HostName, HostName>,
+    pub(crate) claims: Claims,
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
     pub(crate) orders: Orders,
@@ -222,6 +224,7 @@ impl Index {
 
     fn workload(&mut self, workload: &Workload, present: bool) {
         self.count(&workload.organisation, present, |counts| &mut counts.workloads);
+        self.claims.enter(workload, present);
         for host in workload.spec.names.iter().map(|name| &name.host) {
             if present {
                 self.hosts.insert(host.clone(), workload.name.clone());

@@ -35,6 +35,7 @@ pub mod limits;
 mod listing;
 pub mod log;
 mod names;
+mod neighbours;
 pub mod object;
 pub mod plans;
 mod precondition;
@@ -68,6 +69,7 @@ pub use format::{
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;
 pub use log::{LogEntry, LogId, Membership};
+pub use neighbours::claimed_hosts;
 pub use object::{Held, Object, schemas};
 pub use plans::{DryRun, plan_hash};
 pub use record::{AuditRecord, RecordError, RecordedEntry, chain_start};

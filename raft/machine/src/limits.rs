@@ -208,6 +208,8 @@ pub const MAX_DATA_WAIT: u32 = 3_600;
 pub const MAX_NAMES: u64 = 64;
 /// The longest TTL of a workload's name, in seconds.
 pub const MAX_TTL: u32 = 60;
+/// Host names that a workload claims.
+pub const MAX_HOSTS: u64 = 1_024;
 pub const MAX_ZONES: u64 = 20_000;
 /// Name servers of a zone.
 pub const MAX_NAME_SERVERS: u64 = 13;

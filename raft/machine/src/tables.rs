@@ -13,6 +13,7 @@ use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
 use crate::log::{LogId, Membership};
+use crate::neighbours::Established;
 use crate::object::{Held, Object};
 use crate::session::{Answer, InvitationAnswer, LastSession, Session};
 use crate::sum::Sum;
@@ -193,6 +194,7 @@ verbund_model::kinds!(tables! {
     gaps: GapEnd,
     before_changes: BeforeChange,
     last_places: LastPlaces,
+    established: Established,
     stalls: Stall,
     quiet_agents: QuietUntil,
 });

@@ -17,6 +17,7 @@ pub mod instant;
 pub mod key;
 mod kinds;
 pub mod local;
+pub mod neighbours;
 pub mod outcome;
 pub mod phrase;
 pub mod resource;

@@ -11,11 +11,13 @@ use verbund_agent_core::{
 use verbund_lease::Terms;
 use verbund_machine::format::QUIET_AGENTS;
 use verbund_machine::{DATABASE_CHECKS, Held, STORED_DATA, State};
+use verbund_model::neighbours::with_namespace_keys;
 use verbund_model::resource::{
     Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, StoredObject, Workload, WorkloadSpec,
 };
 use verbund_model::{Document, WorkloadName};
 
+use super::hosts::HostCheck;
 use super::opened::Opened;
 use super::secrets::SecretOpener;
 
@@ -26,6 +28,9 @@ pub struct Copies {
     secrets: Opened,
     sealed_manifests: Opened,
     copied: Opened,
+    hosts: HostCheck,
+    /// The keys that the cluster allowed on namespaces, and the log format at that time.
+    namespace_keys: (BTreeSet<String>, u32),
 }
 
 impl Copies {
@@ -42,26 +47,29 @@ impl Copies {
         let excluded = organisations.filter(|name| state.is_excluded_organisation(name));
         let excluded: Option<Arc<[_]>> = Some(excluded.cloned().collect());
 
+        let namespace_keys = (cluster.spec.namespace_keys(), state.format());
+        if self.namespace_keys != namespace_keys {
+            self.namespace_keys = namespace_keys;
+            self.copies.clear();
+        }
+
         let mut workloads = BTreeMap::new();
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
+            let opened = self.sealed_manifests.open(state, &name, sealed_manifests, opening);
             let copy = DesiredCopy {
                 database: database(state, &workload.value),
                 data: self.data(state, cluster, &workload.value, opening),
                 secrets: self.secrets.open(state, &name, secrets, opening),
-                sealed_manifests: self.sealed_manifests.open(
-                    state,
-                    &name,
-                    sealed_manifests,
-                    opening,
-                ),
+                sealed_manifests: self.hosts.pass(state, &workload, opened),
                 release: Some(release(state, &workload, &copy)),
                 stored: stored(state, cluster, &name),
                 excluded: excluded.clone(),
                 ..wanted(&workload, &copy)
             };
-            workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
+            let manifests = || allowed_manifests(state, cluster, &name, manifests);
+            workloads.insert(name.clone(), self.keep(&name, workload.version, copy, manifests));
         }
 
         // The agent must also report that data is gone which somebody else has deleted.
@@ -71,13 +79,14 @@ impl Copies {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
             let gone = DesiredCopy { excluded: excluded.clone(), ..gone };
-            workloads.insert(name.clone(), self.keep(name, 0, gone, &[]));
+            workloads.insert(name.clone(), self.keep(&name, 0, gone, Vec::new));
         }
 
         self.copies.retain(|name, _| workloads.contains_key(name));
         self.secrets.keep(&workloads);
         self.sealed_manifests.keep(&workloads);
         self.copied.keep(&workloads);
+        self.hosts.keep(&workloads);
 
         Desired {
             index: state.applied().index,
@@ -140,21 +149,32 @@ impl Copies {
     /// version, and cloned only after a change, because this runs for every burst of entries.
     fn keep(
         &mut self,
-        name: WorkloadName,
+        name: &WorkloadName,
         version: u64,
         copy: DesiredCopy,
-        manifests: &[Document],
+        manifests: impl FnOnce() -> Vec<Document>,
     ) -> Arc<DesiredCopy> {
-        if let Some((known, kept)) = self.copies.get(&name)
+        if let Some((known, kept)) = self.copies.get(name)
             && *known == version
             && same_but_manifests(kept, &copy)
         {
             return Arc::clone(kept);
         }
-        let copy = Arc::new(DesiredCopy { manifests: manifests.into(), ..copy });
-        self.copies.insert(name, (version, Arc::clone(&copy)));
+        let copy = Arc::new(DesiredCopy { manifests: manifests().into(), ..copy });
+        self.copies.insert(name.clone(), (version, Arc::clone(&copy)));
         copy
     }
+}
+
+/// Returns manifests without the labels and annotations that their namespace may not have here.
+pub fn allowed_manifests(
+    state: &State,
+    cluster: &Cluster,
+    workload: &WorkloadName,
+    manifests: &[Document],
+) -> Vec<Document> {
+    let allowed = state.namespace_keys(workload, cluster);
+    allowed.map_or_else(|| manifests.to_vec(), |keys| with_namespace_keys(manifests, &keys))
 }
 
 fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {

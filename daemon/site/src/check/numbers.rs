@@ -49,6 +49,8 @@ pub const NOTICES: &[(u16, &str)] = &[
     (624, "rules-not-recorded"),
     (625, "moves-with-live-copy"),
     (626, "voters-missing"),
+    (627, "hosts-shared"),
+    (628, "namespace-keys-kept"),
 ];
 
 /// Returns the number of an alarm or a warning.

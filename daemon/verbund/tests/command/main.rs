@@ -34,6 +34,7 @@ mod manual;
 mod monitoring;
 mod moving;
 mod names;
+mod neighbours;
 mod old_commands;
 mod pod_security;
 mod pods;

@@ -1,6 +1,7 @@
 //! Facts about sites, and clusters with the measurements of their agents.
 
 use verbund_identity::key_id;
+use verbund_model::neighbours::ALLOWED_ON_NAMESPACES;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, EvidenceSubject, ExceptionSubject,
@@ -10,6 +11,7 @@ use verbund_model::{Accepted, ClusterName, PublicKey, Refusal, SiteName};
 
 use super::form;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::format::NEIGHBOURS;
 use crate::limits::{MAX_CLUSTERS, MAX_LIST};
 use crate::object::label;
 
@@ -84,16 +86,22 @@ impl CommandContext<'_> {
         }
 
         let before = &old.spec;
+        let is_required = |key: &String| {
+            let mut workloads = self.state.desired(&old.name);
+            workloads.any(|(held, _)| held.value.spec.requirements.labels.contains_key(key))
+        };
+        let is_kept = |(key, value): (&String, &String)| {
+            // A site may withdraw a key from namespaces, unless a workload there requires it.
+            let is_grant = value == ALLOWED_ON_NAMESPACES && self.state.format() >= NEIGHBOURS;
+            new.labels.get(key) == Some(value) || (is_grant && !is_required(key))
+        };
         let kept = [
             ("spec.zone", before.zone == new.zone),
             ("spec.schutzbedarf", before.schutzbedarf == new.schutzbedarf),
             ("spec.stage", before.stage == new.stage),
             ("spec.confidentiality", before.confidentiality <= new.confidentiality),
             ("spec.networks", before.networks.is_subset(&new.networks)),
-            (
-                "spec.labels",
-                before.labels.iter().all(|(key, value)| new.labels.get(key) == Some(value)),
-            ),
+            ("spec.labels", before.labels.iter().all(is_kept)),
             ("spec.clusterKinds", before.cluster_kinds.is_subset(&new.cluster_kinds)),
         ];
 

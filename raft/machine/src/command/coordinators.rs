@@ -12,7 +12,7 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Algorithm, Hash, KeyId, NodeId, PublicKey, Refusal};
 
 use crate::command_context::{CommandContext, Decision, check_key, conflict, invalid, within};
-use crate::format::{FORMATS_CAN_BE_SKIPPED, RULES, may_follow};
+use crate::format::{FORMATS_CAN_BE_SKIPPED, NEIGHBOURS, RULES, may_follow};
 use crate::limits::{MAX_COORDINATORS, MAX_DOCUMENT, MAX_POLICIES};
 use crate::object::label;
 use crate::state::State;
@@ -216,6 +216,9 @@ impl CommandContext<'_> {
     /// when it is skipped.
     fn switch_on(&mut self, format: u32) {
         let single = self.state.single().clone();
+        if single.format < NEIGHBOURS && format >= NEIGHBOURS {
+            self.state.establish_neighbours();
+        }
         self.state.tables.single.put((), Single { format, ..single });
 
         let State { tables, index, .. } = &mut *self.state;

@@ -12,6 +12,7 @@ use verbund_model::resource::{
 use super::form;
 use crate::authority::{Needed, cluster_of};
 use crate::command_context::{CommandContext, invalid, within};
+use crate::format::NEIGHBOURS;
 use crate::limits::{
     MAX_ACME_ALIASES, MAX_ADDRESSES, MAX_CLUSTER_ADDRESSES, MAX_NAME_SERVERS, MAX_TTL, MAX_ZONES,
 };
@@ -102,6 +103,12 @@ impl State {
                 }
                 (Some(zone), _) if zone.servers.contains_key(host) => {
                     phrase::name_of_server(host, &zone.name)
+                }
+                (_, Some(owner))
+                    if self.format() >= NEIGHBOURS
+                        && self.last_owner(owner).is_some_and(|other| other != organisation) =>
+                {
+                    phrase::host_is_taken(host)
                 }
                 (_, Some(owner)) => phrase::name_is_taken(owner, host),
                 (Some(_), None) => continue,

@@ -5,7 +5,7 @@ use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, LicenceVeto, Millis,
     Mode, Organisation, Placement, Workload,
 };
-use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
+use verbund_model::{Accepted, Command, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
 
 use super::planning::sound_plan;
@@ -29,6 +29,11 @@ impl CommandContext<'_> {
         let old = self.state.find::<Workload>(name);
         if let Some(old) = old.filter(|old| old.value == workload) {
             return Ok(Accepted::Unchanged { version: old.version });
+        }
+
+        // An order only takes a change back.
+        if !matches!(self.author.statement.command, Command::Order { .. }) {
+            self.state.check_lent_hosts(&self.author.key, &workload)?;
         }
 
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
@@ -134,6 +139,7 @@ impl CommandContext<'_> {
             self.delete::<ChangeTicket>(&change);
         }
 
+        self.state.tables.established.take(name);
         self.delete::<Workload>(name);
         if self.state.format() >= LAST_OWNERS {
             self.state.tables.last_owners.put(name.clone(), owner);
@@ -181,6 +187,7 @@ impl State {
         self.check_hold(workload)?;
         self.check_ordered(workload)?;
         self.check_customer_stays(workload)?;
+        self.check_hosts(workload)?;
         self.check_names(workload)
     }
 

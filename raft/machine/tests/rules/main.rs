@@ -32,6 +32,7 @@ mod losses;
 mod market;
 mod measured;
 mod names;
+mod neighbours;
 mod offers;
 mod order_history;
 mod orders;

@@ -1,5 +1,6 @@
 //! A portal lends roles to a short-lived key.
 
+mod hosts;
 mod listed;
 mod releases;
 

@@ -506,6 +506,9 @@ sentences! {
     zone_of_others(zone, organisation) "zone {zone} does not list organisation {organisation}; a coordinator can add it";
     name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";
     name_is_taken(workload, host) "workload {workload} already has the name {host}";
+    host_is_taken(host) "the host name {host} belongs to another organisation, or overlaps with one that does; choose another name, or ask a coordinator for a zone with this name";
+    hosts_of_workload() "the workload's number of host names";
+    release_takes_host(host) "a sign-in cannot add the host name {host}, because another workload has it; that needs a personal key";
 
     // Absences of nodes.
     away_while_lost(site) "site {site} is lost already; an absence can be announced when it has returned";

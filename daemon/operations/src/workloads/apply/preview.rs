@@ -16,8 +16,8 @@ use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::documents::document::{Described, fixed};
 use crate::workloads::prepare::ready;
-use crate::workloads::rollout;
 use crate::workloads::volumes::{Applying, MissingVolumes};
+use crate::workloads::{neighbours, rollout};
 
 /// The number of workloads whose volumes are checked at the same time.
 const AT_ONCE: usize = 8;
@@ -67,7 +67,8 @@ pub async fn preview<'a>(
 ) -> Result<Preview<'a>, Failure> {
     fixed::check(client, &requested.stated).await?;
 
-    let mut notes = Vec::new();
+    let workloads = requested.workloads().map(|one| &one.workload).collect();
+    let mut notes = neighbours::warnings(client, workloads).await?;
     for described in requested.workloads() {
         notes.extend(check_release(client, described, &how).await?);
     }

@@ -1,10 +1,14 @@
 //! Sealed manifests: values of a secret that its workload uses as manifests.
 
+use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_keys::SecretValues;
-use verbund_model::SecretName;
+use verbund_machine::claimed_hosts;
+use verbund_machine::format::NEIGHBOURS;
+use verbund_model::neighbours::hosts;
 use verbund_model::resource::Workload;
-use verbund_texts::t;
+use verbund_model::{Document, SecretName};
+use verbund_texts::{listed, t};
 use zeroize::Zeroizing;
 
 use crate::documents::document::{annotations, leftovers, manifests as judged, quantities};
@@ -32,6 +36,27 @@ pub fn as_named(
         all.insert(key.to_owned(), Zeroizing::new(list(workload, key, value)?));
     }
     Ok(all)
+}
+
+/// Fails if sealed manifests have a host that their workload does not claim. The sites that open
+/// them would refuse them, but without naming the host.
+pub async fn check_hosts(
+    client: &Client,
+    workload: &Workload,
+    name: &SecretName,
+    values: &SecretValues,
+) -> Result<(), Failure> {
+    let lists = values.iter().filter(|_| workload.spec.sealed_manifests.contains(name));
+    let lists = lists.filter_map(|(_, list)| serde_json::from_slice::<Vec<Document>>(list).ok());
+    let unclaimed = &hosts(&lists.flatten().collect::<Vec<_>>()) - &claimed_hosts(workload);
+    if unclaimed.is_empty() || !client.has_format(NEIGHBOURS).await? {
+        return Ok(());
+    }
+
+    let (secret, workload, hosts) = (name.as_str(), workload.name.as_str(), listed(&unclaimed));
+    let problem =
+        t!("neighbours-sealed-hosts", secret = secret, workload = workload, hosts = hosts);
+    Err(Failure::new(problem).remedy(t!("neighbours-sealed-hosts-remedy")))
 }
 
 fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure> {
@@ -64,7 +89,6 @@ fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure
 #[cfg(test)]
 mod tests {
     use serde_json::json;
-    use verbund_model::Document;
 
     use super::*;
 

@@ -114,6 +114,7 @@ pub async fn preview(
         }
         _ => manifests::as_named(&workload, &request.name, read()?)?,
     };
+    manifests::check_hosts(client, &workload, &request.name, &values).await?;
     if let (Values::Same, Some((_, old))) = (request.values, &old)
         && values.keys() != old.sealed.keys
     {
