@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use serde_json::json;
 use tokio::time::timeout;
 use verbund_kit::api::{ApiEndpoint, Watch, log_in};
 use verbund_kit::placements::Placed;
@@ -17,7 +18,7 @@ use crate::desk::{COORDINATOR, OWNER};
 use crate::machine::API;
 use crate::schedule::{Act, SiteNumber};
 use crate::shop::Shop;
-use crate::world::{World, organisation};
+use crate::world::{World, document, organisation};
 
 /// How long a stream of an excluded site may stay open after the exclusion (I7).
 const CUT_OFF: Duration = Duration::from_secs(5);
@@ -37,6 +38,14 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
         }
         Act::Drain(site) => drain(world, site),
         Act::Uncordon(site) => as_operator(site, format!("cluster uncordon s{site}-1")),
+        Act::Unhost(site) => {
+            let nobody = document("Hosting", &format!("s{site}"), json!({ "allow": [] }));
+            as_operator(
+                site,
+                format!("apply -f {} --yes", world.desk.file("hosting.json", &nobody)?),
+            )
+        }
+        Act::Host(site) => as_operator(site, format!("delete hosting s{site} --yes")),
         Act::Move(site) => move_to(world, site),
         Act::RotateCa(site) => rotate_ca(world, site),
         Act::RotateRoot(site) => rotate_root(world, site),

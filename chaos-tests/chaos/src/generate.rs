@@ -51,7 +51,10 @@ const ALL_ACTS: [MakeAct; 12] = [
     Generator::join,
     |random| random.departing().map(Act::Leave),
     |random| random.departing().map(Act::Exclude),
-    |random| Some(Act::Suspend(random.other_site())),
+    |random| {
+        let site = random.other_site();
+        Some(if site % 2 == 0 { Act::Suspend(site) } else { Act::Unhost(site) })
+    },
     |random| Some(Act::Drain(random.site())),
     |random| Some(Act::Move(random.site())),
     |random| Some(Act::RotateCa(random.site())),
@@ -111,6 +114,7 @@ impl Generator {
         let undo = match act {
             Some(Act::Suspend(site)) => Some(Step::Act(Act::Resume(site))),
             Some(Act::Drain(site)) => Some(Step::Act(Act::Uncordon(site))),
+            Some(Act::Unhost(site)) => Some(Step::Act(Act::Host(site))),
             _ => None,
         };
         self.steps.extend(act.into_iter().flat_map(|act| [Step::Heal, Step::Act(act)]));
@@ -244,7 +248,8 @@ mod tests {
             schedules.iter().flat_map(|one| &one.steps).filter_map(Step::kind).collect();
 
         assert_eq!(sizes, (FEWEST_SITES..=MOST_SITES).collect());
-        // Three ambushes are one kind. Resume, uncordon, timings and blip are not in the tables.
-        assert_eq!(kinds.len(), FAULTS.len() - 2 + ALL_ACTS.len() + 4, "{kinds:?}");
+        // Three ambushes are one kind. Unhost shares an entry. Resume, host, uncordon, timings and blip
+        // are not in the tables.
+        assert_eq!(kinds.len(), FAULTS.len() - 2 + ALL_ACTS.len() + 6, "{kinds:?}");
     }
 }

@@ -134,6 +134,10 @@ pub enum Act {
     Resume(SiteNumber),
     Drain(SiteNumber),
     Uncordon(SiteNumber),
+    /// The site hosts nobody, so that the workloads that can move leave it.
+    Unhost(SiteNumber),
+    /// The site deletes its hosting.
+    Host(SiteNumber),
     /// Moves an exclusive workload to the site's cluster.
     Move(SiteNumber),
     RotateCa(SiteNumber),

@@ -2,6 +2,8 @@
 
 mod setup;
 
+pub use self::setup::document;
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;

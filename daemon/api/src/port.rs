@@ -17,7 +17,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use verbund_identity::{AskedBy, SignatureVerifier};
-use verbund_model::resource::{Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload};
+use verbund_model::resource::{
+    Cause, CryptoProfile, Hosting, KeyOwner, Millis, RegisteredKey, Workload,
+};
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_model::{
     ClusterName, FederationId, Hash, KeyId, NodeId, Outcome, Refusal, SiteName, UserId,
@@ -236,6 +238,8 @@ pub enum Question {
     Capacity,
     /// The effects of a change to this crypto profile.
     Crypto(Box<CryptoProfile>),
+    /// The effects of this hosting on the workloads at its site.
+    Hosting(Box<Hosting>),
     /// The effects of an exclusion, with its directive. The directive follows the one with this
     /// number and hash. `None` if it is the first.
     Exclude(Box<WantedExclusion>, Option<(u64, Hash)>),

@@ -58,6 +58,7 @@ pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
         .route("/v1/capacity", get(planning::capacity::<F>))
         .route("/v1/formats", get(formats::formats::<F>))
         .route("/v1/crypto/plan", post(planning::crypto::<F>))
+        .route("/v1/hosting/plan", post(planning::hosting::<F>))
         .route("/v1/directives/impact", post(directives::impact::<F>))
         .route("/v1/directives/log-end", get(directives::log_end::<F>))
         .route("/v1/directives/live", get(directives::list::<F>).post(directives::submit::<F>))
@@ -101,6 +102,7 @@ pub fn describe(to: &mut Description) {
     planning::describe_capacity(to);
     formats::describe(to);
     planning::describe_crypto(to);
+    planning::describe_hosting(to);
 
     directives::describe_impact(to);
     directives::describe_log_end(to);

@@ -39,7 +39,7 @@ impl Omit {
 }
 
 /// The kinds that earlier releases do not know.
-const LATER_KINDS: [Kind; 7] = [
+const LATER_KINDS: [Kind; 8] = [
     Kind::NodeAbsence,
     Kind::DatabaseCheck,
     Kind::DataCopy,
@@ -47,6 +47,7 @@ const LATER_KINDS: [Kind; 7] = [
     Kind::OrderEvent,
     Kind::StoredData,
     Kind::Outage,
+    Kind::Hosting,
 ];
 
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a

@@ -5,9 +5,9 @@ use serde::de::DeserializeOwned;
 use verbund_api::Move;
 use verbund_api::ProblemKind;
 use verbund_api::port::Formats;
-use verbund_machine::DryRun;
 use verbund_machine::planner::{Report, SiteLoss};
-use verbund_model::resource::{Placement, Workload};
+use verbund_machine::{DryRun, HostingPlan};
+use verbund_model::resource::{Hosting, Placement, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::t;
@@ -113,6 +113,16 @@ impl Client {
         answer
             .map(|read| self.warn_if_stale(read))
             .map_err(|error| error.failure(t!("client-reading", what = "capacity")))
+    }
+
+    /// Returns the copies that a site's hosting would stop or move.
+    pub async fn plan_hosting(&self, hosting: &Hosting) -> Result<Read<HostingPlan>, Failure> {
+        let path = format!("/v1/hosting/plan?consistency={}", self.consistency.as_str());
+        let answer =
+            self.ask(Method::POST, &path, Some(serde_json::to_vec(hosting)?.into())).await?;
+        answer
+            .map(|read| self.warn_if_stale(read))
+            .map_err(|error| error.failure(format!("{}/{}", Kind::Hosting.plural(), hosting.name)))
     }
 
     fn planned<T: DeserializeOwned>(

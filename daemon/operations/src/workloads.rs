@@ -15,6 +15,7 @@ pub mod drill;
 pub mod files;
 pub mod forecast;
 pub mod hooks;
+pub mod hosting;
 pub mod kept;
 pub mod logs;
 pub mod moves;

@@ -168,7 +168,7 @@ impl Portal {
         let signs_in = self.callers.values().any(|caller| caller.sign_in.is_some());
         let has_alerts = self.subscriptions.iter().any(Subscription::has_alerts);
         let is_needed = |kind: &Kind| match kind {
-            Kind::OrderEvent | Kind::StoredData | Kind::Outage => false,
+            Kind::OrderEvent | Kind::StoredData | Kind::Outage | Kind::Hosting => false,
             Kind::SignIn => signs_in,
             _ if has_alerts && alerts::KINDS.contains(kind) => true,
             _ => self.pages.is_some() || facts::KINDS.contains(kind) || own.contains(kind),

@@ -19,6 +19,16 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "die stimmberechtigten Knoten erhielten keine Verlängerung vom Cluster {0} und haben seine Lease beendet (Generation {1})",
     ),
     (
+        "site {} has stopped the workload",
+        "the site {0} has stopped the workload, and keeps its data; ask its Plattformbetreiber why",
+        "der Standort {0} hat das Fachverfahren gestoppt und behält seine Daten; fragen Sie seinen Plattformbetreiber nach dem Grund",
+    ),
+    (
+        "site {} no longer hosts the organisation at cluster {}",
+        "the site {0} no longer hosts the organisation on the cluster {1}; move the workload, unless it moves by itself",
+        "der Standort {0} nimmt die Organisation auf dem Cluster {1} nicht mehr auf; verlegen Sie das Fachverfahren, wenn es nicht von selbst umzieht",
+    ),
+    (
         "no copy may go on at cluster {}",
         "no copy may continue on the cluster {0}",
         "auf dem Cluster {0} darf keine Kopie weiterlaufen",

@@ -69,6 +69,7 @@ files!(
     "foresee.ftl",
     "help.ftl",
     "hooks.ftl",
+    "hosting.ftl",
     "joining.ftl",
     "limits.ftl",
     "logs.ftl",

@@ -248,6 +248,14 @@ fn fields(value: &Value) -> String {
     names.filter(|names| !names.is_empty()).unwrap_or_else(|| "-".to_owned())
 }
 
+/// Formats the entries of a hosting: `justiz (nord-2), *`.
+fn guests(allow: &Value) -> String {
+    listed(allow.as_array().into_iter().flatten().map(|entry| {
+        let (name, clusters) = (text(&entry["organisation"]), &entry["clusters"]);
+        if clusters[0].is_null() { name } else { format!("{name} ({})", text(clusters)) }
+    }))
+}
+
 /// Formats an object with one field, such as the subject of evidence: `site nord`.
 fn one(value: &Value) -> String {
     let field = value.as_object().and_then(|fields| fields.iter().next());
@@ -570,6 +578,10 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-updates": "/spec/updates/server"),
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
+        Kind::Hosting => &[
+            column!("column-hosted": "/spec/allow", guests),
+            column!("column-stopped-workloads": "/spec/stop"),
+        ],
         Kind::NodeAbsence => &[column!("column-until": "/spec/until", time)],
         Kind::SignIn => &[
             column!("column-organisation": "/spec/organisation"),

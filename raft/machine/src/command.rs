@@ -22,6 +22,7 @@ mod exclusion;
 mod finding;
 pub(crate) mod form;
 mod handover;
+mod hosting;
 mod incident;
 mod lease;
 mod leaving;

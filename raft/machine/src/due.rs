@@ -164,6 +164,9 @@ impl State {
         for (old, new) in now.sites.differences(&before.sites) {
             new.or(old).into_iter().for_each(|held| self.copies_at(&held.value.name, &mut found));
         }
+        for held in now.hostings.differences(&before.hostings).filter_map(either) {
+            self.copies_at(&held.value.name, &mut found);
+        }
         for (old, new) in now.organisations.differences(&before.organisations) {
             if old.map(|held| held.value.standing) != new.map(|held| held.value.standing) {
                 let own = |organisation: OrgName| {

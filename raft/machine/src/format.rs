@@ -63,6 +63,8 @@ pub const NEED_TO_KNOW: u32 = 8;
 /// From this format on, a host name in manifests belongs to one organisation, and a namespace gets
 /// only the labels and annotations that its cluster allows.
 pub const NEIGHBOURS: u32 = 8;
+/// From this format on, a site can have a hosting.
+pub const HOSTING: u32 = 8;
 /// From this format on, agents report measurements of databases.
 pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.

@@ -361,6 +361,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.put_exception(&held.value),
         Object::Secret(held) => inventory.put_secret(&held.value),
         Object::LicenceVeto(held) => inventory.put_veto(&held.value),
+        Object::Hosting(held) => inventory.put_hosting(&held.value),
         _ => {}
     }
 }
@@ -387,6 +388,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.remove_exception(&held.value.name),
         Object::Secret(held) => inventory.remove_secret(&held.value.workload, &held.value.name),
         Object::LicenceVeto(held) => inventory.remove_veto(&held.value.site, &held.value.workload),
+        Object::Hosting(held) => inventory.remove_hosting(&held.value.name),
         _ => {}
     }
 }

@@ -29,6 +29,7 @@ pub mod event;
 mod excluded;
 pub mod format;
 mod founding;
+mod hosting_plan;
 pub mod impact;
 mod index;
 pub mod limits;
@@ -66,6 +67,7 @@ pub use format::{
     DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, OUTAGES, RELEASES, RULES, SIGN_INS,
     STALLED_LOSE_VOTES, STORED_DATA,
 };
+pub use hosting_plan::{HostedCopy, HostingEffect, HostingPlan};
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;
 pub use log::{LogEntry, LogId, Membership};

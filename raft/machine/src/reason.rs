@@ -121,6 +121,15 @@ pub(crate) enum IncidentReason {
     Vulnerable {
         cluster: ClusterName,
     },
+    /// The site has the workload in the `stop` of its hosting.
+    StoppedBySite {
+        site: SiteName,
+    },
+    /// The site's hosting no longer admits the workload's organisation to this cluster.
+    NotHosted {
+        site: SiteName,
+        cluster: ClusterName,
+    },
     /// A person reported it.
     Reported {
         /// In that person's words.
@@ -222,6 +231,10 @@ impl fmt::Display for IncidentReason {
                 f,
                 "an image has a new critical vulnerability; see: verbund check --cluster {cluster}"
             ),
+            Self::StoppedBySite { site } => write!(f, "site {site} has stopped the workload"),
+            Self::NotHosted { site, cluster } => {
+                write!(f, "site {site} no longer hosts the organisation at cluster {cluster}")
+            }
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),
         }
     }

@@ -369,6 +369,13 @@ macro_rules! kinds {
                     "omitted"
                 ] times []
             }
+            /// A site's decision about whose workloads it runs, named like the site. A site without
+            /// one hosts everybody.
+            Hosting: $crate::resource::Hosting {
+                "hostings", "the hosting of site", 91;
+                hostings, hosting: $crate::SiteName = |hosting| hosting.name.clone();
+                status [] times []
+            }
         }
     };
 }
@@ -393,6 +400,7 @@ macro_rules! written_kinds {
             OrganisationKey: $crate::resource::OrganisationKey, 6, organisation;
             NodeAbsence: $crate::resource::NodeAbsence, 7, node;
             SignIn: $crate::resource::SignIn, 7, name;
+            Hosting: $crate::resource::Hosting, 8, name;
         }
     };
 }

@@ -21,6 +21,7 @@ mod directive;
 mod exception;
 mod federation;
 mod finding;
+mod hosting;
 mod kind_names;
 mod land;
 mod maintenance;
@@ -78,6 +79,7 @@ pub use federation::{
     Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile,
 };
 pub use finding::ReportedFinding;
+pub use hosting::{Allowance, Guest, Hosting, Share};
 pub use kind_names::KindNames;
 pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};

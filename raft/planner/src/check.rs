@@ -2,6 +2,7 @@
 //! rules, with its own code and from the state alone.
 
 mod fits;
+mod hosting;
 mod moves;
 
 use verbund_model::resource::{Millis, Placement};

@@ -12,6 +12,7 @@ use verbund_model::{ClusterName, SecretName, SiteName};
 
 use crate::demand::{Demand, Shape};
 use crate::distance::{GEOREDUNDANT, WITH_REASON, kilometres};
+use crate::hosting::Shares;
 use crate::inventory::{Inventory, Recipients};
 use crate::reason::{Compute, Reason};
 use crate::rule::Rule;
@@ -256,6 +257,8 @@ pub(crate) struct Subject<'a> {
     pub(crate) source: Option<&'a ClusterName>,
     pub(crate) consent: Option<&'a Consent>,
     pub(crate) vetoes: Option<&'a imbl::OrdMap<SiteName, LicenceVeto>>,
+    /// `None` if no site has a hosting.
+    pub(crate) shares: Option<Rc<Shares<'a>>>,
     pub(crate) secrets: Option<&'a imbl::OrdMap<SecretName, Arc<Recipients>>>,
 }
 
@@ -288,6 +291,9 @@ const SEARCHES: &[(Rule, Search)] = &[
     (Rule::DvsSite, |seek, view| measured(seek, view, EvidenceKind::DvsSite)),
     (Rule::ApiKinds, snapshots),
     (Rule::LicenceVeto, licence_veto),
+    (Rule::Hosting, hosting),
+    (Rule::Stopped, stopped),
+    (Rule::Share, share),
     (Rule::Consent, consent),
     (Rule::Secrets, secrets),
     (Rule::Lease, lease),
@@ -348,6 +354,19 @@ fn snapshots(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
 fn licence_veto(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
     let veto = seek.subject.vetoes?.get(view.site_name())?;
     Some(Reason::LicenceVeto { reason: veto.reason.clone() })
+}
+
+fn hosting(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
+    seek.subject.shares.as_ref()?.inventory.not_hosted(seek.subject.demand, view.cluster)
+}
+
+fn stopped(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
+    seek.subject.shares.as_ref()?.inventory.stopped(seek.subject.demand, view.cluster)
+}
+
+/// A standby already counts for its share, so it can always take over.
+fn share(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
+    seek.subject.shares.as_ref()?.lack(seek.subject.demand, seek.holds, &view.cluster.name)
 }
 
 fn consent(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Cluster, Consent, CopyRole, DataCopy, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag,
-    Lease, LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence, Replication,
-    SealedSecret, Site, SiteFacts, Standing, StoredData, Workload,
+    Cluster, Consent, CopyRole, DataCopy, Evidence, EvidenceKind, EvidenceSubject, Exception,
+    Hosting, Lag, Lease, LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence,
+    Replication, SealedSecret, Site, SiteFacts, Standing, StoredData, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName,
@@ -26,6 +26,9 @@ use crate::sum::Sum;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inventory {
     pub(crate) organisations: OrdMap<OrgName, Standing>,
+    /// The organisation above each sub-organisation.
+    pub(crate) parents: OrdMap<OrgName, OrgName>,
+    pub(crate) hostings: OrdMap<SiteName, Arc<Hosting>>,
     pub(crate) sites: OrdMap<SiteName, SiteEntry>,
     pub(crate) organisation_sites: OrdMap<OrgName, OrdSet<SiteName>>,
     pub(crate) facts: OrdMap<SiteName, SiteFacts>,
@@ -110,10 +113,14 @@ fn forget<K: Ord + Clone, I: Ord + Clone, V: Clone>(
 impl Inventory {
     pub fn put_organisation(&mut self, organisation: &Organisation) {
         self.organisations.insert(organisation.name.clone(), organisation.standing);
+        if let Some(parent) = &organisation.parent {
+            self.parents.insert(organisation.name.clone(), parent.clone());
+        }
     }
 
     pub fn remove_organisation(&mut self, name: &OrgName) {
         self.organisations.remove(name);
+        self.parents.remove(name);
     }
 
     pub fn put_site(&mut self, site: &Site) {

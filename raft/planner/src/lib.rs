@@ -30,6 +30,7 @@ mod demand;
 mod distance;
 mod exception;
 mod filter;
+mod hosting;
 mod inventory;
 mod offer;
 mod phrases;

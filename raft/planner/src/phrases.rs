@@ -40,6 +40,14 @@ impl ToPhrase for Reason {
             Self::Label { key, .. } => phrase::label_is(key, found, wanted),
             Self::AllowedSites { .. } => phrase::site_not_allowed(found, wanted),
             Self::LicenceVeto { .. } => phrase::licence_refused(found, wanted),
+            Self::NotHosted { site, organisation } => phrase::not_hosted(site, organisation),
+            Self::Stopped { site } => phrase::stopped_by_site(site),
+            Self::Share { resource, wanted: 0, .. } => {
+                phrase::share_needs_amount(compute(*resource))
+            }
+            Self::Share { resource, .. } => {
+                phrase::share_is_short(phrase::free_are(compute(*resource), found, wanted))
+            }
             Self::Consent { customer, .. } => phrase::consent_is(customer, found, wanted),
             Self::Secrets { site, .. } => phrase::secrets_opened(site, found, wanted),
             Self::ExtendedResource { name, .. } => phrase::free_are(name, found, wanted),
@@ -63,7 +71,7 @@ impl Reason {
             Self::Excluded { .. } => phrase::excluded_member(),
             Self::ClusterStanding { found: ClusterStanding::Active } => phrase::active(),
             Self::ClusterStanding { found: ClusterStanding::Cordoned } => phrase::cordoned(),
-            Self::NotObserved | Self::ApiKinds { .. } => phrase::nothing(),
+            Self::NotObserved | Self::ApiKinds { .. } | Self::NotHosted { .. } => phrase::nothing(),
             Self::NotReady { impairment } if impairment.is_empty() => phrase::not_ready(),
             Self::NotReady { impairment } => phrase::not_ready_for(impairment),
             Self::Zone { found, .. } => text(found),
@@ -88,9 +96,11 @@ impl Reason {
             Self::LicenceVeto { reason } => text(reason),
             Self::Consent { found, .. } => found.as_ref().map_or_else(phrase::no_consent, list),
             Self::Secrets { found, .. } => list(found),
-            Self::ExtendedResource { found, .. } | Self::Capacity { found, .. } => text(found),
+            Self::ExtendedResource { found, .. }
+            | Self::Capacity { found, .. }
+            | Self::Share { found, .. } => text(found),
             Self::Lease { closed } => closed.map_or_else(phrase::no_lease, phrase::ended_lease),
-            Self::SameSite { site, .. } => text(site),
+            Self::SameSite { site, .. } | Self::Stopped { site } => text(site),
             Self::Distance { found, .. } => found.map_or_else(phrase::unknown, phrase::kilometres),
         }
     }
@@ -122,10 +132,13 @@ impl Reason {
             Self::Snapshots { wanted, .. } => phrase::one_of_classes(list(wanted)),
             Self::Label { wanted, .. } => text(wanted),
             Self::AllowedSites { wanted, .. } => list(wanted),
-            Self::LicenceVeto { .. } => phrase::not_refused(),
+            Self::LicenceVeto { .. } | Self::Stopped { .. } => phrase::not_refused(),
+            Self::NotHosted { organisation, .. } => text(organisation),
             Self::Consent { wanted, .. } => text(wanted),
             Self::Secrets { missing, .. } => list(missing),
-            Self::ExtendedResource { wanted, .. } | Self::Capacity { wanted, .. } => text(wanted),
+            Self::ExtendedResource { wanted, .. }
+            | Self::Capacity { wanted, .. }
+            | Self::Share { wanted, .. } => text(wanted),
             Self::Lease { .. } => phrase::open_lease(),
             Self::SameSite { .. } => phrase::another_site(),
             Self::Distance { wanted, exception: false, .. } => phrase::kilometres(wanted),

@@ -226,6 +226,27 @@ pub enum Reason {
         /// Storage classes of which one must have snapshots. Empty for any.
         wanted: BTreeSet<String>,
     },
+    /// The site does not host the workload's organisation on this cluster.
+    NotHosted {
+        /// Name of the site.
+        site: SiteName,
+        /// Name of the workload's organisation.
+        organisation: OrgName,
+    },
+    /// The site has stopped the workload.
+    Stopped {
+        /// Name of the site.
+        site: SiteName,
+    },
+    /// The workload does not fit into its organisation's share at the site.
+    Share {
+        /// The resource that the site limits.
+        resource: Compute,
+        /// Free amount of the share.
+        found: u64,
+        /// Required amount. A workload with 0 would have no quota, and is refused.
+        wanted: u64,
+    },
 }
 
 /// A compute resource of a cluster.
@@ -284,6 +305,9 @@ impl Reason {
             Self::Label { .. } => Rule::Labels,
             Self::AllowedSites { .. } => Rule::AllowedSites,
             Self::LicenceVeto { .. } => Rule::LicenceVeto,
+            Self::NotHosted { .. } => Rule::Hosting,
+            Self::Stopped { .. } => Rule::Stopped,
+            Self::Share { .. } => Rule::Share,
             Self::Consent { .. } => Rule::Consent,
             Self::Secrets { .. } => Rule::Secrets,
             Self::ExtendedResource { .. } => Rule::ExtendedResources,

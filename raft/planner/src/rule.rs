@@ -17,7 +17,7 @@ macro_rules! rules {
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
             /// Returns the id of the standard behind it: a DVS or BSI id, a chapter of the
-            /// Rahmenwerk, or an invariant of Verbund.
+            /// Rahmenwerk, an invariant of Verbund, or `Verbund` for a rule of its own.
             #[must_use]
             pub const fn standard(self) -> &'static str {
                 match self { $(Self::$name => $standard,)* }
@@ -83,6 +83,12 @@ rules! {
     AllowedSites => "DVS-009-R01",
     /// The Plattformbetreiber has not refused the workload because of its licence.
     LicenceVeto => "Rahmenwerk 5.4",
+    /// The site hosts the workload's organisation, or one above it, on this cluster.
+    Hosting => "Verbund",
+    /// The site has not stopped the workload.
+    Stopped => "Verbund",
+    /// The workload fits into its organisation's share at the site.
+    Share => "Verbund",
     /// The customer has consented to the processing of its data at the site.
     Consent => "Rahmenwerk 4.2",
     /// The site can open all secrets that the workload needs.
@@ -113,6 +119,7 @@ impl Rule {
                 | Self::Confidentiality
                 | Self::Stage
                 | Self::Consent
+                | Self::Stopped
         )
     }
 
@@ -129,6 +136,7 @@ impl Rule {
                 | Self::Observation
                 | Self::ExtendedResources
                 | Self::Capacity
+                | Self::Share
                 | Self::Lease
         )
     }

@@ -77,13 +77,18 @@ fn tried(
         standard: rule.standard().to_owned(),
         reasons: of(*rule),
     };
-    // Clients of earlier releases do not know these two rules.
-    let is_shown = |rule: &&Rule| {
-        seek.subject.measured.is_some() || !matches!(rule, Rule::DvsCluster | Rule::DvsSite)
+    let site = workspace.inventory.site_of(cluster)?;
+    // Clients of earlier releases do not know these rules.
+    let is_shown = |rule: &&Rule| match rule {
+        Rule::DvsCluster | Rule::DvsSite => seek.subject.measured.is_some(),
+        Rule::Hosting | Rule::Stopped | Rule::Share => {
+            workspace.inventory.hostings.contains_key(site)
+        }
+        _ => true,
     };
     Some(ClusterReport {
         cluster: cluster.clone(),
-        site: workspace.inventory.site_of(cluster)?.clone(),
+        site: site.clone(),
         holds: seek.holds.iter().find(|copy| copy.cluster == *cluster).map(|copy| copy.role),
         tried: Rule::ALL.iter().filter(is_shown).map(tried).collect(),
         score: if reasons.is_empty() { workspace.score(seek, cluster) } else { None },

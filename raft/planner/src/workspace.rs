@@ -6,6 +6,7 @@ mod memo;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use verbund_model::resource::{CopyRole, EvidenceKind, Millis, PlacedCopy};
 use verbund_model::{ClusterName, SiteName};
@@ -13,6 +14,7 @@ use verbund_model::{ClusterName, SiteName};
 use crate::demand::{Demand, Group, group};
 use crate::exception;
 use crate::filter::{self, Ask, Other, Seek, Subject};
+use crate::hosting::Shares;
 use crate::inventory::Inventory;
 use crate::reason::Reason;
 use crate::report::{Lack, Score};
@@ -27,6 +29,8 @@ pub(crate) struct Workspace<'a> {
     groups: BTreeMap<Group, GroupClusters<'a>>,
     /// The site whose loss is tried. It counts as lost, and the leases of its clusters as ended.
     gone: Option<&'a SiteName>,
+    /// `None` if no site has a hosting.
+    shares: Option<Rc<Shares<'a>>>,
 }
 
 impl<'a> Workspace<'a> {
@@ -42,7 +46,7 @@ impl<'a> Workspace<'a> {
                 .entry(demand.shape.group())
                 .or_insert_with_key(|group| GroupClusters::of(inventory, group));
         }
-        Self { inventory, now, groups, gone: None }
+        Self::with(inventory, now, groups)
     }
 
     /// Creates a workspace with every cluster.
@@ -52,7 +56,16 @@ impl<'a> Workspace<'a> {
             .keys()
             .map(|group| (*group, GroupClusters::of(inventory, group)))
             .collect();
-        Self { inventory, now, groups, gone: None }
+        Self::with(inventory, now, groups)
+    }
+
+    fn with(
+        inventory: &'a Inventory,
+        now: Millis,
+        groups: BTreeMap<Group, GroupClusters<'a>>,
+    ) -> Self {
+        let shares = (!inventory.hostings.is_empty()).then(|| Rc::new(Shares::of(inventory)));
+        Self { inventory, now, groups, gone: None, shares }
     }
 
     /// Treats a site as lost, and the leases of its clusters as ended, until [`Workspace::undo`].
@@ -66,11 +79,14 @@ impl<'a> Workspace<'a> {
     pub(crate) fn undo(&mut self) {
         if let Some(site) = self.gone.take() {
             self.groups.values_mut().for_each(|clusters| clusters.undo(site));
+            self.shares.iter().for_each(|shares| shares.undo());
         }
     }
 
     /// Updates the reservations of a workload whose copies have changed, for the plans that follow.
     pub(crate) fn settle(&mut self, demand: &Demand, old: &[PlacedCopy], new: &[PlacedCopy]) {
+        self.shares.iter().for_each(|shares| shares.settle(demand, old, new));
+
         let held = |copies: &[PlacedCopy], cluster: &ClusterName| {
             copies.iter().any(|c| c.cluster == *cluster)
         };
@@ -137,6 +153,7 @@ impl<'a> Workspace<'a> {
             source: inventory.data_copy(name).map(|copy| &copy.source),
             consent: inventory.consents.get(name),
             vetoes: inventory.vetoes.get(name),
+            shares: self.shares.clone(),
             secrets: inventory.secrets.get(name),
         }
     }

@@ -3,7 +3,7 @@
 use verbund_model::view::Kind;
 
 /// The kinds that users can change with a document.
-pub const CHANGEABLE: [Kind; 9] = [
+pub const CHANGEABLE: [Kind; 10] = [
     Kind::CatalogueEntry,
     Kind::Workload,
     Kind::Cluster,
@@ -13,6 +13,7 @@ pub const CHANGEABLE: [Kind; 9] = [
     Kind::RoleBinding,
     Kind::Zone,
     Kind::ClusterAddresses,
+    Kind::Hosting,
 ];
 
 /// Returns the address where users edit the document of a resource.

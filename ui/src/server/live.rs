@@ -59,6 +59,7 @@ pub struct Known {
     data_copies: Mirror,
     stored_data: Mirror,
     outages: Mirror,
+    hostings: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites.
     others: Mutex<Polled<Vec<Status>>>,
@@ -249,7 +250,8 @@ impl Known {
         tokio::join!(
             self.watch_kind(client, Kind::DataCopy),
             self.watch_kind(client, Kind::StoredData),
-            self.watch_kind(client, Kind::Outage)
+            self.watch_kind(client, Kind::Outage),
+            self.watch_kind(client, Kind::Hosting)
         );
     }
 
@@ -277,6 +279,7 @@ impl Known {
             Kind::DataCopy => &self.data_copies,
             Kind::StoredData => &self.stored_data,
             Kind::Outage => &self.outages,
+            Kind::Hosting => &self.hostings,
             _ => &self.resources,
         }
     }

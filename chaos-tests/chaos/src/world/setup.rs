@@ -285,7 +285,7 @@ fn found_at(desk: &Desk, first: &mut Machine, timings: Profile) -> Result<String
     desk.shown(first, "federation")
 }
 
-fn document(kind: &str, name: &str, spec: Value) -> String {
+pub fn document(kind: &str, name: &str, spec: Value) -> String {
     json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": { "name": name }, "spec": spec }).to_string()
 }
 

@@ -114,6 +114,7 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
             }
             Question::Capacity => to_raw_value(&self.state.capacity(now)),
             Question::Crypto(profile) => to_raw_value(&self.state.crypto_plan(profile)),
+            Question::Hosting(hosting) => to_raw_value(&self.state.hosting_plan(hosting, now)?),
             Question::Exclude(wanted, after) => {
                 to_raw_value(&exclusion(&self.state, wanted, *after, now)?)
             }

@@ -1,5 +1,5 @@
-//! `/v1/plan`, `/v1/why/{workload}`, `/v1/capacity`, `/v1/crypto/plan`: questions to the planner,
-//! which change nothing.
+//! `/v1/plan`, `/v1/why/{workload}`, `/v1/capacity`, `/v1/crypto/plan`, `/v1/hosting/plan`: questions
+//! to the planner, which change nothing.
 
 use std::sync::Arc;
 
@@ -12,10 +12,10 @@ use http::HeaderMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use verbund_identity::envelope::MAX_PAYLOAD;
-use verbund_machine::DryRun;
 use verbund_machine::planner::{Report, SiteLoss};
+use verbund_machine::{DryRun, HostingPlan};
 use verbund_model::crypto::CryptoPlan;
-use verbund_model::resource::{Cause, CryptoProfile, Workload};
+use verbund_model::resource::{Cause, CryptoProfile, Hosting, Workload};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::body::{json, query, workload_name};
@@ -242,6 +242,36 @@ pub async fn crypto<F: Federation>(
     let profile: CryptoProfile =
         json(&headers, body, MAX_PROFILE, service.settings.body_timeout).await?;
     answer(&service, &caller, fresh, Question::Crypto(Box::new(profile))).await
+}
+
+pub fn describe_hosting(to: &mut Description) {
+    to.post(
+        "/v1/hosting/plan",
+        "planHosting",
+        "placement",
+        "Returns the copies that a site's hosting would stop or move. Changes nothing.",
+    )
+    .for_users()
+    .reads()
+    .query::<FreshQuery>()
+    .body::<Hosting>()
+    .problems(&[ProblemKind::Invalid, ProblemKind::NotFound])
+    .answers::<HostingPlan>(200, "The effects.", &MARKS)
+    .end();
+}
+
+/// Returns the effects of the hosting in the body.
+pub async fn hosting<F: Federation>(
+    State(service): State<Arc<Service<F>>>,
+    caller: Caller,
+    headers: HeaderMap,
+    parsed: Result<Query<FreshQuery>, QueryRejection>,
+    body: Body,
+) -> Result<Response, Problem> {
+    crate::service::reader_name(&caller)?;
+    let fresh = query(parsed)?.consistency;
+    let hosting: Hosting = json(&headers, body, MAX_PAYLOAD, service.settings.body_timeout).await?;
+    answer(&service, &caller, fresh, Question::Hosting(Box::new(hosting))).await
 }
 
 /// Returns the state's answer to a question, for a caller who may read the state.

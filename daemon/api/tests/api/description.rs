@@ -230,6 +230,10 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("getFormats", get("/v1/formats")),
         ("getCapacity", get("/v1/capacity?consistency=stale")),
         ("planCrypto", post("/v1/crypto/plan", "application/json", profile)),
+        (
+            "planHosting",
+            post("/v1/hosting/plan", "application/json", br#"{"name":"nord"}"#.to_vec()),
+        ),
     ])
 }
 

@@ -428,6 +428,7 @@ async fn resources_match_the_description() {
             ],
             &[Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent],
             &[Kind::StoredData, Kind::Outage],
+            &[Kind::Hosting],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

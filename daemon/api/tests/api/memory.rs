@@ -136,6 +136,10 @@ impl ReadState for State {
                 "from": CryptoProfile::default(), "to": profile, "downwards": profile.rises_from(&CryptoProfile::default()).err(),
                 "stragglers": [], "quorum": true, "retiring": [],
             }),
+            Question::Hosting(_) => json!({
+                "copies": [{"workload": WORKLOAD, "cluster": "nord-a", "role": "active", "effect": "stops", "to": null}],
+                "exceeded": [0],
+            }),
             Question::Capacity => json!([{
                 "site": "nord", "canBeLost": false, "active": 1, "standby": 0, "wouldNotFit": [WORKLOAD], "withoutStandby": [],
             }]),

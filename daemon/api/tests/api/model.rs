@@ -412,6 +412,11 @@ const fn absence() -> NodeAbsence {
     NodeAbsence { node: NodeId(1), until: 1, accept_quorum_loss: false }
 }
 
+fn hosting() -> Hosting {
+    let limited = json!({"organisation": "o", "clusters": ["c"], "amounts": {"pods": 1}});
+    read(json!({"name": "s", "allow": [limited, {"organisation": "*"}], "stop": ["w"]}))
+}
+
 fn cluster_addresses() -> ClusterAddresses {
     read(json!({"cluster": "c", "addresses": {"internet": ["192.0.2.1", "2001:db8::1"]}}))
 }
@@ -554,6 +559,7 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::CoordinatorName(coordinator_name()) },
         Command::Apply { resource: WrittenResource::Zone(zone()) },
         Command::Apply { resource: WrittenResource::ClusterAddresses(cluster_addresses()) },
+        Command::Apply { resource: WrittenResource::Hosting(hosting()) },
         Command::Apply { resource: WrittenResource::SealingKey(sealing_key()) },
         Command::Apply { resource: WrittenResource::SealedSignature(sealed_signature()) },
         Command::Apply { resource: WrittenResource::OrganisationKey(ordering::organisation_key()) },
@@ -736,6 +742,9 @@ fn planner_reasons_match_their_schema() {
         json!({"label": {"key": "k", "found": null, "wanted": "v"}}),
         json!({"allowedSites": {"found": "a", "wanted": ["b"]}}),
         json!({"licenceVeto": {"reason": "r"}}),
+        json!({"notHosted": {"site": "s", "organisation": "o"}}),
+        json!({"stopped": {"site": "s"}}),
+        json!({"share": {"resource": "pods", "found": 0, "wanted": 1}}),
         json!({"consent": {"customer": "k", "found": null, "wanted": "s"}}),
         json!({"secrets": {"site": "s", "found": ["a"], "missing": ["b"]}}),
         json!({"extendedResource": {"name": "gpu", "found": 0, "wanted": 1}}),
@@ -1055,6 +1064,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::Outage(held(outage())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
+    objects.push(Object::Hosting(held(hosting())));
     objects.push(Object::SealingKey(held(sealing_key())));
     objects.push(Object::SealedSignature(held(sealed_signature())));
     objects.push(Object::OrganisationKey(held(ordering::organisation_key())));

@@ -71,14 +71,19 @@ struct Members<'a> {
 impl Members<'_> {
     fn of(&mut self, kind: &str, fields: &Value) {
         let Some(fields) = fields.as_object() else { return };
+        let is_hosting = kind == "hosting" || fields.get("kind").is_some_and(|of| of == "Hosting");
 
         for (field, value) in fields.iter().filter(|(field, _)| !WRITTEN.contains(&field.as_str()))
         {
             match value {
+                Value::String(text) if field == "name" && is_hosting => self.site(text),
                 Value::String(text) if field == "name" => self.named(kind, text),
                 Value::String(text) => self.field(field, text),
                 Value::Array(all) if field == "sites" => {
                     all.iter().filter_map(Value::as_str).for_each(|site| self.site(site));
+                }
+                Value::Array(all) if field == "stop" => {
+                    all.iter().filter_map(Value::as_str).for_each(|name| self.workload(name));
                 }
                 Value::Array(all) if field == "organisations" => {
                     all.iter()

@@ -226,6 +226,12 @@ fn command_told(state: &State, command: &Command) -> String {
             let addresses = listed(set.addresses.values().flatten());
             t!("did-apply-addresses", cluster = set.cluster.to_string(), addresses = addresses)
         }
+        C::Apply { resource: WrittenResource::Hosting(hosting) } => t!(
+            "did-apply-hosting",
+            site = hosting.name.as_str(),
+            organisations = listed(hosting.allow.iter().map(|entry| &entry.organisation)),
+            stopped = listed(&hosting.stop)
+        ),
         C::Apply { resource: WrittenResource::SealingKey(_) } => t!("did-register-sealing-key"),
         C::Apply { resource: WrittenResource::SealedSignature(sealed) } => {
             t!("did-seal-signature", hash = sealed.draft.short())

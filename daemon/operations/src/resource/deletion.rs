@@ -5,7 +5,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
 use verbund_model::catalogue::{Order, OrderStep};
-use verbund_model::resource::Workload;
+use verbund_model::resource::{Hosting, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, CatalogueName, ClusterName, Command, OrgName, WorkloadName};
 use verbund_texts::{listed, t};
@@ -16,7 +16,7 @@ use crate::documents::values::{deletable, user_role};
 use crate::members::{evidence, finding, invitation, node, policy, user};
 use crate::workloads::data::{self, erasing};
 use crate::workloads::silence::Silences;
-use crate::workloads::{cluster, consent, kept, placing, secret, ticket};
+use crate::workloads::{cluster, consent, hosting, kept, placing, secret, ticket};
 
 /// What a deletion would do.
 pub struct Preview {
@@ -40,6 +40,8 @@ pub enum Risk {
     LeftAtFormerMembers { workload: WorkloadName, clusters: Vec<ClusterName> },
     /// This many orders continue without their catalogue entry.
     OpenOrders(usize),
+    /// The site hosts everybody again, with these effects.
+    Hosting(hosting::Effects),
 }
 
 impl action::Risk for Risk {
@@ -65,6 +67,7 @@ impl action::Risk for Risk {
                 data::left_at_former(workload, clusters)
             }
             Self::OpenOrders(count) => t!("order-entry-has-orders", count = *count),
+            Self::Hosting(effects) => effects.lines().join("\n"),
         }
     }
 }
@@ -127,6 +130,11 @@ pub async fn preview(
             risks.extend(stored(name, &copies, false));
         }
         Command::DeleteCatalogueEntry { name } => risks.extend(open_orders(client, name).await),
+        Command::Delete { kind: Kind::Hosting, name } => {
+            client.get(kind, name).await?.ok_or_else(|| super::none(kind, name))?;
+            let effects = hosting::preview(client, Hosting::open(name.parse()?)).await?;
+            risks.extend(effects.map(Risk::Hosting));
+        }
         _ => {}
     }
     Ok(Preview { what: format!("{}/{name}", kind.plural()), risks, command, erased, is_deleted })

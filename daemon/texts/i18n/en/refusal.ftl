@@ -387,6 +387,7 @@ refusal-of-data-copies = the copy of the data of workload { $name }
 refusal-of-database-checks = the check of the database of workload { $name }
 refusal-of-replications = the replication of workload { $name }
 refusal-of-zones = zone { $name }
+refusal-of-hostings = the hosting of site { $name }
 refusal-of-cluster-addresses = the addresses of cluster { $name }
 refusal-of-sealing-keys = the sealing key of { $name }
 refusal-of-sealed-signatures = sealed signature { $name }

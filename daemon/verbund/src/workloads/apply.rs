@@ -33,7 +33,7 @@ use super::plan::Plan;
 use super::volumes;
 use super::workload::Render;
 use crate::app::App;
-use crate::cli::losses;
+use crate::cli::{Confirm, losses};
 use crate::output::{Format, print};
 
 /// The time limit of `--wait`, which is also the default deadline of a Deployment.
@@ -121,6 +121,8 @@ pub struct Apply {
     pub retry_hooks: bool,
     #[command(flatten)]
     pub prune: Prune,
+    #[command(flatten)]
+    pub confirm: Confirm,
 }
 
 /// The workloads to delete if they are not in the files.
@@ -168,6 +170,10 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
 
     let preview = apply::preview(&client, requested, how, &apply.accept).await?;
     preview.notes.iter().for_each(|note| say(note));
+    for effects in preview.hostings.iter().filter(|effects| effects.displaces()) {
+        let question = t!("confirm-hosting", site = effects.hosting.name.as_str());
+        app.confirm(&question, apply.confirm.yes)?;
+    }
     let accepted = [apply.accept.clone(), volumes::ask_each(app, &preview.risks)?].concat();
     let all = apply::submit(&client, preview, &accepted, &mut say).await?;
 

@@ -76,6 +76,7 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         all.push(planned?);
     }
     let others = requested.plan_others(&client).await?;
+    let hostings = requested.plan_hostings(&client).await?;
     let surplus =
         prune::preview(&client, &plan.prune.patterns, &requested, &plan.of.files.files).await?;
 
@@ -88,7 +89,15 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         let shown =
             if changed { differences(&one.fields) } else { format!("  {}\n", t!("plan-stays")) };
         text += &format!("{}\n{shown}", paint.paint(Tone::Strong, &name));
-        values.push(json!({ "resource": name, "changed": changed, "fields": fields(&one.fields) }));
+        let mut value =
+            json!({ "resource": name, "changed": changed, "fields": fields(&one.fields) });
+
+        let is_own = |site: &str| one.kind == Kind::Hosting && site == one.name;
+        if let Some(effects) = hostings.iter().find(|found| is_own(found.hosting.name.as_str())) {
+            text.extend(effects.lines().iter().map(|line| format!("  {line}\n")));
+            value["effects"] = json!(effects.plan);
+        }
+        values.push(value);
     }
     for one in &surplus {
         let name = format!("{}/{}", Kind::Workload.plural(), one.name);

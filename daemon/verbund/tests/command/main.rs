@@ -25,6 +25,7 @@ mod foreseeing;
 mod generated;
 mod guard;
 mod hooks;
+mod hosting;
 mod joining;
 mod kept_data;
 mod limits;

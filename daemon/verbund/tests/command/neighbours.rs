@@ -49,6 +49,7 @@ fn neighbour_gets_no_host_in_plain_or_sealed_manifests() {
 
     let mut foreign = alone(&[ingress("plain", "login.example")]);
     foreign["organisation"] = "akdb".into();
+    scene.run("one", "update org akdb --add-role softwarebetreiber").expect(0);
     scene.run("bert", "create role bert softwarebetreiber --org akdb").expect(0);
     scene.apply("bert", "Workload", "geheim", &foreign).expect(0);
 

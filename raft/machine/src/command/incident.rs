@@ -12,6 +12,7 @@ use verbund_model::view::Change;
 use verbund_model::{Accepted, ClusterName, OrgName, Refusal, TicketName, WorkloadName};
 
 use super::form;
+use super::hosting::is_about_hosting;
 use super::ticket::given_name;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::format::ORDER_HISTORY;
@@ -262,7 +263,7 @@ impl CommandContext<'_> {
             .filter_map(|one| self.state.find::<Incident>(&one));
         found
             .map(|found| &found.value)
-            .find(|one| !one.resolved && one.cluster == *cluster && !is_reported(one))
+            .find(|one| !one.resolved && one.cluster == *cluster && is_about_health(one))
     }
 
     /// Returns true if the cluster's site was found lost.
@@ -304,14 +305,14 @@ impl CommandContext<'_> {
     pub(crate) fn resolve_incidents(&mut self, cluster: &ClusterName) {
         for name in self.state.index.open_incidents.of(cluster) {
             let Some(found) = self.state.find::<Incident>(&name) else { continue };
-            if found.value.awaits.is_none() && !is_reported(&found.value) {
+            if found.value.awaits.is_none() && is_about_health(&found.value) {
                 let resolved = Incident { resolved: true, ..found.value.clone() };
                 self.put(resolved);
             }
         }
     }
 
-    fn forget_incidents(&mut self, workload: &WorkloadName) {
+    pub(super) fn forget_incidents(&mut self, workload: &WorkloadName) {
         let names = self.state.index.incidents.of(workload);
         let mut resolved: Vec<_> = names
             .into_iter()
@@ -365,6 +366,8 @@ impl CommandContext<'_> {
     }
 
     fn settle_incidents_of(&mut self, name: &WorkloadName) {
+        self.state.index.incidents.of(name).iter().for_each(|one| self.resolve_if_hosted(one));
+
         let (Some(placement), Some(workload)) =
             (self.state.find::<Placement>(name), self.state.find::<Workload>(name))
         else {
@@ -379,7 +382,7 @@ impl CommandContext<'_> {
         let found = names.into_iter().filter_map(|name| self.state.find::<Incident>(&name));
         let open: Vec<Incident> = found
             .map(|found| &found.value)
-            .filter(|one| !one.resolved && !is_reported(one))
+            .filter(|one| !one.resolved && is_about_health(one))
             .cloned()
             .collect();
 
@@ -458,6 +461,11 @@ fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
 /// Returns true if a person or a scanner reported the incident. Then only a person closes it.
 fn is_reported(incident: &Incident) -> bool {
     !incident.name.as_str().starts_with(INCIDENT)
+}
+
+/// Returns true if the federation opened the incident for a problem of a cluster or a copy.
+fn is_about_health(incident: &Incident) -> bool {
+    !is_reported(incident) && !is_about_hosting(incident)
 }
 
 #[must_use]

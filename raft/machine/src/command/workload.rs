@@ -187,6 +187,7 @@ impl State {
         self.check_hold(workload)?;
         self.check_ordered(workload)?;
         self.check_customer_stays(workload)?;
+        self.check_shares(workload)?;
         self.check_hosts(workload)?;
         self.check_names(workload)
     }

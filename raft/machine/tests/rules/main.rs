@@ -26,6 +26,7 @@ mod golden_reviews;
 mod golden_together;
 mod golden_values;
 mod handovers;
+mod hostings;
 mod leaving;
 mod limits;
 mod losses;

@@ -88,6 +88,7 @@ fn run_scenario(run: &Run, counts: &mut Counts) -> State {
         assert_eq!(theirs, applied, "{place}");
         stored::check(&earlier, &command, &scenario.federation.state, &place);
         outages::check(&scenario.federation.state, &place);
+        crate::hostings::check_stops(&scenario.federation.state, &place);
         counts.add_outcome(&command, applied.outcome.as_ref().unwrap());
 
         if (case + run.number).is_multiple_of(CALM_INTERVAL) {

@@ -95,6 +95,7 @@ fn of_everything() -> Scenario {
 
     scenario.federation.switch_all_on();
     crate::names::name_one(&mut scenario);
+    crate::hostings::host(&mut scenario, "site-b", json!({}));
     let primary = crate::databases::start(&mut scenario, "d", crate::databases::with_data());
     crate::data_copies::offer_kinds(&mut scenario);
     scenario.federation.act(&ada, crate::scenario::apply("f", crate::data_copies::with_files()));

@@ -427,6 +427,13 @@ sentences! {
     label_is(what, found, wanted) "The label {what} is {found}, wanted is {wanted}.";
     site_not_allowed(found, wanted) "The site {found} is not among the allowed ones: {wanted}.";
     licence_refused(found, wanted) "The Plattformbetreiber refuses for the licence: {found}; wanted is {wanted}.";
+    not_hosted(site, organisation) "The site {site} does not host the organisation {organisation} on this cluster.";
+    stopped_by_site(site) "The site {site} has stopped the workload.";
+    share_is_short(shortage) "The organisation's share at this site is too small. {shortage}";
+    share_needs_amount(what) "The site limits {what}, so requirements.amounts must state more than zero.";
+    outgrows_share(workload, cluster, reason) "{workload} cannot have these amounts on {cluster}. {reason} Ask the site's Plattformbetreiber for a larger share, or move the workload first";
+    allowed_twice(organisation) "an earlier entry for {organisation} covers one of these clusters; give each cluster one entry";
+    share_of_zero() "an amount of 0 admits no workload; leave the amount out for no limit, or remove the entry";
     consent_is(what, found, wanted) "The consent of {what}: {found}; wanted is {wanted}.";
     secrets_opened(what, found, wanted) "Secrets that the site {what} can open: {found}; missing is {wanted}.";
     free_are(what, found, wanted) "Free of {what}: {found}; wanted are {wanted}.";

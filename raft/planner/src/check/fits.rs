@@ -27,6 +27,7 @@ impl Case<'_> {
             if self.old(&copy.cluster).is_none() {
                 self.measured(cluster)?;
                 self.snapshots(cluster)?;
+                self.hold(cluster, &[(Rule::Share, self.keeps_share(cluster))])?;
             }
             if copy.role == CopyRole::Standby && self.is_fallback(copy) {
                 self.far_enough(cluster)?;
@@ -87,6 +88,7 @@ impl Case<'_> {
                 (Rule::Confidentiality, spec.confidentiality >= wanted.confidentiality),
                 (Rule::Stage, spec.stage == wanted.stage),
                 (Rule::Consent, consented),
+                (Rule::Stopped, !self.is_stopped(cluster)),
             ],
         )
     }
@@ -122,6 +124,7 @@ impl Case<'_> {
                 (Rule::PublicControl, public || !self.demand.shape.important),
                 (Rule::AllowedSites, allowed.is_empty() || allowed.contains(&cluster.site)),
                 (Rule::LicenceVeto, !vetoed),
+                (Rule::Hosting, self.is_hosted(cluster)),
                 (Rule::Secrets, self.demand.secrets.iter().all(can_open)),
                 (Rule::Iso27001, self.attested(cluster, EvidenceKind::Iso27001)),
                 (Rule::C5, self.attested(cluster, EvidenceKind::C5)),

@@ -183,6 +183,23 @@ fn refuses_each_broken_rule_of_the_place() {
             "clusters: {berlin-1: {site: berlin, labels: {disk: hdd}}}",
         ),
         (Rule::LicenceVeto, plain, "vetoes: [{site: berlin, workload: fresh, reason: no}]"),
+        (Rule::Hosting, plain, "hostings: [{name: berlin, allow: [{organisation: other}]}]"),
+        (
+            Rule::Hosting,
+            plain,
+            "hostings: [{name: berlin, allow: [{organisation: '*', clusters: [x]}]}]",
+        ),
+        (Rule::Stopped, plain, "hostings: [{name: berlin, stop: [fresh]}]"),
+        (
+            Rule::Share,
+            plain,
+            "hostings: [{name: berlin, allow: [{organisation: '*', amounts: {cpuMillis: 1}}]}]",
+        ),
+        (
+            Rule::Share,
+            plain,
+            "hostings: [{name: berlin, allow: [{organisation: '*', amounts: {storageBytes: 1}}]}]",
+        ),
         (
             Rule::Secrets,
             "{secrets: [db]}",

@@ -42,6 +42,7 @@ enum Event {
     Exclude { site: usize },
     Evidence { site: usize, days: i64 },
     Veto { site: usize, workload: usize, lifted: bool },
+    Hosting { site: usize, how: usize, workload: usize },
     Consent { workload: usize, sites: Option<usize> },
     Exception { workload: usize, approvals: u8 },
     Secret { workload: usize, sites: Option<usize> },
@@ -66,6 +67,8 @@ fn event() -> impl Strategy<Value = Event> {
         1 => (s.clone(), -1..3_i64).prop_map(|(site, days)| Event::Evidence { site, days }),
         1 => (s.clone(), w.clone(), any::<bool>())
             .prop_map(|(site, workload, lifted)| Event::Veto { site, workload, lifted }),
+        3 => (s.clone(), 0..5_usize, w.clone())
+            .prop_map(|(site, how, workload)| Event::Hosting { site, how, workload }),
         1 => (w.clone(), prop::option::of(s.clone())).prop_map(|(workload, sites)| Event::Consent { workload, sites }),
         2 => prop::option::of(s).prop_map(|sites| Event::Secret { workload: SEALED, sites }),
         1 => (w, 0..3_u8).prop_map(|(workload, approvals)| Event::Exception { workload, approvals }),
@@ -204,6 +207,7 @@ impl World {
                     });
                 }
             }
+            Event::Hosting { site, how, workload } => self.host(*site, *how, *workload),
             Event::Consent { workload, sites } => {
                 let workload = workload_name(*workload);
                 self.inventory.remove_consent(&workload);
@@ -244,6 +248,17 @@ impl World {
                 self.inventory.remove_cluster(&cluster);
             }
         }
+    }
+
+    fn host(&mut self, site: usize, how: usize, workload: usize) {
+        let mut hosting = Hosting::open(site_name(site));
+        match how {
+            0 => return self.inventory.remove_hosting(&hosting.name),
+            1 => hosting.allow[0].clusters = [cluster_name(site + SITES)].into(),
+            2 => hosting.stop = [workload_name(workload)].into(),
+            _ => hosting.allow[0].amounts.cpu_millis = Some(1_000 + 1_000 * workload as u64),
+        }
+        self.inventory.put_hosting(&hosting);
     }
 
     fn finding(&mut self, kind: usize, which: usize) {

@@ -13,16 +13,18 @@ use verbund_operations::members::member::Member;
 use verbund_operations::status::{role, words};
 use verbund_operations::workloads::placing;
 use verbund_texts::{age, local, local_of, t};
-use verbund_view::kinds::standing;
+use verbund_view::kinds::{of_resources, standing};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Head, Page, Table, Tone};
+use crate::html::{Block, Cell, Head, Page, Section, Table, Tone};
 use crate::pages::members::suspensions;
 use crate::pages::sites::clusters::{cordon, of_site};
 use crate::parts::me::Me;
 use crate::parts::shop::Shop;
 use crate::parts::sites::{everywhere, silences, state};
-use crate::parts::{clusters, decides, documents, evidence, exclusion, path, section, tenths};
+use crate::parts::{
+    clusters, decides, documents, evidence, exclusion, listing, path, section, tenths,
+};
 use crate::server::input::Input;
 use crate::server::live::LastStatus;
 
@@ -34,6 +36,16 @@ pub fn list(ui: &WebUi) -> Page {
     let clusters =
         section("clusters", t!("page-clusters"), vec![Block::Table(clusters::table(ui, |_| true))]);
     Page { title, sections: vec![everywhere(ui, &last.status), clusters], ..Page::default() }
+}
+
+/// Shows whose workloads a site runs, if it has a hosting.
+fn hosting(ui: &WebUi, site: &str, is_mine: bool) -> Option<Section> {
+    let table = listing(t!("kind-hostings"), of_resources(&[ui.live.one(Kind::Hosting, site)?]));
+    let change = Cell::link(t!("page-change-this"), documents::editing(Kind::Hosting, site));
+
+    let mut blocks = vec![Block::Table(table)];
+    blocks.extend(is_mine.then(|| Block::Links(vec![change])));
+    Some(section("hosting", t!("kind-hostings"), blocks))
 }
 
 pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
@@ -84,6 +96,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     ];
     sections.push(section("clusters", t!("page-clusters"), vec![Block::Table(table)]));
     sections.extend(is_mine.then(|| clusters::maintenance_of(ui, &site)));
+    sections.extend(hosting(ui, name, is_mine));
     let is_about = |subject: &EvidenceSubject| match subject {
         EvidenceSubject::Site(about) => *about == site.name,
         EvidenceSubject::Cluster(cluster) => ui

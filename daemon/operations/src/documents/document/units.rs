@@ -57,6 +57,9 @@ pub const FIELDS: &[Field] = &[
     field(Kind::Workload, "spec", ["rpo"; 2], Unit::Seconds),
     field(Kind::Workload, "spec.data", ["wait"; 2], Unit::Seconds),
     field(Kind::Workload, "spec.names[]", ["ttl"; 2], Unit::Seconds),
+    field(Kind::Hosting, "spec.allow[].amounts", ["cpu", "cpuMillis"], Unit::Millicores),
+    field(Kind::Hosting, "spec.allow[].amounts", ["memory", "memoryBytes"], Unit::Bytes),
+    field(Kind::Hosting, "spec.allow[].amounts", ["storage", "storageBytes"], Unit::Bytes),
     field(Kind::Timings, "spec.timings", ["lease"; 2], Unit::Milliseconds),
     field(Kind::Timings, "spec.timings", ["margin"; 2], Unit::Milliseconds),
     field(Kind::Timings, "spec.timings", ["unreachableAfter"; 2], Unit::Milliseconds),
@@ -132,20 +135,23 @@ fn is_offer(spec: &Value) -> bool {
 
 /// Returns the objects at the path of a [`Field`], each with its own path.
 fn objects_at<'a>(spec: &'a mut Value, path: &str) -> Vec<(String, &'a mut Map<String, Value>)> {
-    let list = path.strip_suffix("[]");
-    let found =
-        list.unwrap_or(path).split('.').skip(1).try_fold(spec, |value, name| value.get_mut(name));
-
-    match (found, list) {
-        (Some(Value::Object(fields)), None) => vec![(path.to_owned(), fields)],
-        (Some(Value::Array(items)), Some(list)) => {
-            let items = items.iter_mut().enumerate();
-            items
-                .filter_map(|(at, item)| Some((format!("{list}[{at}]"), item.as_object_mut()?)))
-                .collect()
+    let mut found = vec![("spec".to_owned(), spec)];
+    for step in path.split('.').skip(1) {
+        let (name, mut next) = (step.trim_end_matches("[]"), Vec::new());
+        for (path, value) in found {
+            match (value.get_mut(name), name == step) {
+                (Some(value), true) => next.push((format!("{path}.{name}"), value)),
+                (Some(Value::Array(items)), false) => {
+                    let items = items.iter_mut().enumerate();
+                    next.extend(items.map(|(at, item)| (format!("{path}.{name}[{at}]"), item)));
+                }
+                _ => {}
+            }
         }
-        _ => Vec::new(),
+        found = next;
     }
+
+    found.into_iter().filter_map(|(path, value)| Some((path, value.as_object_mut()?))).collect()
 }
 
 impl Field {

@@ -3,9 +3,9 @@
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
-use verbund_model::Command;
 use verbund_model::resource::Cluster;
 use verbund_model::view::{Kind, Resource};
+use verbund_model::{Command, WrittenResource};
 
 use super::{Prepared, RequestedChanges, commands_of, existing};
 use crate::documents::document::{RequestedChange, fixed};
@@ -13,6 +13,7 @@ use crate::services::order::Found;
 use crate::services::order::customer::OrderSpec;
 use crate::services::order::key::OrderKeys;
 use crate::workloads::cluster;
+use crate::workloads::hosting::{self, Effects};
 use crate::workloads::plan::{Changed, changed};
 
 pub struct PlannedResource {
@@ -23,6 +24,19 @@ pub struct PlannedResource {
 }
 
 impl RequestedChanges {
+    /// Returns the effects of each hosting that the documents change. Changes nothing.
+    pub async fn plan_hostings(&self, client: &Client) -> Result<Vec<Effects>, Failure> {
+        let mut all = Vec::new();
+        for one in &self.prepared {
+            if let RequestedChange::Commands(commands) = &one.requested
+                && let [Command::Apply { resource: WrittenResource::Hosting(new) }] = &commands[..]
+            {
+                all.extend(hosting::preview(client, new.clone()).await?);
+            }
+        }
+        Ok(all)
+    }
+
     /// Compares each document that is not a workload with its resource. Changes nothing.
     pub async fn plan_others(&self, client: &Client) -> Result<Vec<PlannedResource>, Failure> {
         fixed::check(client, &self.stated).await?;

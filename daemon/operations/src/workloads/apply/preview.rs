@@ -15,6 +15,7 @@ use super::{Applied, How, RequestedChanges};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::documents::document::{Described, fixed};
+use crate::workloads::hosting::Effects;
 use crate::workloads::prepare::ready;
 use crate::workloads::volumes::{Applying, MissingVolumes};
 use crate::workloads::{neighbours, rollout};
@@ -29,6 +30,8 @@ pub struct Preview<'a> {
     pub risks: Vec<MissingVolumes>,
     /// Translated warnings.
     pub notes: Vec<String>,
+    /// The effects of changed hostings. The notes describe them.
+    pub hostings: Vec<Effects>,
     /// The hashes of the plans that were checked.
     plans: Vec<Hash>,
 }
@@ -90,7 +93,10 @@ pub async fn preview<'a>(
         notes.extend(one.notes);
         plans.extend(one.plan);
     }
-    Ok(Preview { requested, how, risks, notes, plans })
+
+    let hostings = requested.plan_hostings(client).await?;
+    notes.extend(hostings.iter().flat_map(Effects::lines));
+    Ok(Preview { requested, how, risks, notes, hostings, plans })
 }
 
 /// Finds the reasons for which a release would stop after its first change. Returns a warning if an

@@ -88,7 +88,7 @@ pub async fn named(client: &Client, names: &[SiteName]) -> Result<Recipients, Fa
 fn might_run(report: &Report) -> impl Iterator<Item = &SiteName> {
     let lasts = |rule: Rule| {
         !rule.is_momentary()
-            && !matches!(rule, Rule::Secrets | Rule::DistinctSites | Rule::Distance)
+            && !matches!(rule, Rule::Secrets | Rule::Stopped | Rule::DistinctSites | Rule::Distance)
     };
     let fits = move |cluster: &&ClusterReport| {
         cluster.holds.is_some()

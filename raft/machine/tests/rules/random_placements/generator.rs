@@ -4,17 +4,21 @@
 use std::collections::BTreeMap;
 
 use verbund_identity::{Directive, sha256};
+use verbund_machine::format::HOSTING;
 use verbund_machine::{Held, STORED_DATA, State};
 use verbund_model::instant::civil;
 use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
     Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature,
     DistanceClass, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze,
-    LeaseLoss, LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed, SealedSecret,
-    SignedDirective, SignedFinding, Standby, Standing, Usage, VoterFinding, Window, Workload,
-    WorkloadSpec,
+    Guest, Hosting, LeaseLoss, LicenceVeto, Maintenance, Mode, PlacedCopy, Recipient, Sealed,
+    SealedSecret, SignedDirective, SignedFinding, Standby, Standing, Usage, VoterFinding, Window,
+    Workload, WorkloadSpec,
 };
-use verbund_model::{ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName};
+use verbund_model::view::Kind;
+use verbund_model::{
+    ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName, WrittenResource,
+};
 
 use crate::scenario::{Scenario, cluster_spec, observation, spec};
 use crate::stored_data::{claim, report};
@@ -382,6 +386,25 @@ impl Generator {
         if self.random.chance(5) { String::new() } else { "weil es so ist".to_owned() }
     }
 
+    /// Deletes a site's hosting, or writes one that stops a workload, hosts others, or sets a share.
+    fn hosting(&mut self, scenario: &Scenario) -> (Signer, Command) {
+        let (number, site) = self.site();
+        let (chef, mut hosting) = (scenario.chefs[number].clone(), Hosting::open(site));
+
+        match self.random.below(8) {
+            0 | 1 => hosting.stop = [self.workload(&scenario.federation.state)].into(),
+            2 => hosting.allow[0].organisation = Guest(Some(name("b"))),
+            3 => hosting.allow[0].amounts.pods = Some(self.random.below(6) as u64),
+            _ => {
+                return (
+                    chef,
+                    Command::Delete { kind: Kind::Hosting, name: hosting.name.to_string() },
+                );
+            }
+        }
+        (chef, Command::Apply { resource: WrittenResource::Hosting(hosting) })
+    }
+
     fn try_next(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
         let (ada, state) = (scenario.ada(), &scenario.federation.state);
         let node = scenario.node(self.random.below(3));
@@ -389,6 +412,9 @@ impl Generator {
         // Earlier formats draw no number here, because their heads are stored.
         if state.format() >= STORED_DATA && self.random.chance(4) {
             return self.report_stored(state);
+        }
+        if state.format() >= HOSTING && self.random.chance(2) {
+            return Some(self.hosting(scenario));
         }
 
         Some(match self.random.below(188) {

@@ -26,6 +26,7 @@ pub struct State {
     pub consents: Vec<Consent>,
     pub exceptions: Vec<ExceptionText>,
     pub vetoes: Vec<LicenceVeto>,
+    pub hostings: Vec<Hosting>,
     pub secrets: Vec<SecretText>,
 }
 
@@ -469,6 +470,7 @@ impl State {
             .for_each(|(name, text)| inventory.put_placement(&text.placement(name)));
         self.consents.iter().for_each(|consent| inventory.put_consent(consent));
         self.vetoes.iter().for_each(|veto| inventory.put_veto(veto));
+        self.hostings.iter().for_each(|hosting| inventory.put_hosting(hosting));
         self.secrets.iter().for_each(|text| inventory.put_secret(&text.secret()));
         for (number, text) in self.exceptions.iter().enumerate() {
             inventory.put_exception(&exception(name(&format!("exception-{number}")), text));
