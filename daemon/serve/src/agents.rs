@@ -2,7 +2,8 @@
 
 mod bundles;
 mod certify;
-mod desired;
+pub(crate) mod desired;
+mod hosts;
 mod opened;
 #[cfg(test)]
 mod owners;

@@ -18,6 +18,7 @@ use verbund_planner::Inventory;
 pub(crate) use self::orders::Due;
 use self::orders::Orders;
 use crate::command::LastPlaces;
+use crate::neighbours::Claims;
 use crate::object::Object;
 
 #[derive(Clone, Debug, Default)]
@@ -63,6 +64,7 @@ pub(crate) struct Index {
     pub(crate) hosts: OrdMap<HostName, WorkloadName>,
     /// The names of workloads below each name.
     pub(crate) hosts_below: Sets<HostName, HostName>,
+    pub(crate) claims: Claims,
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
     pub(crate) orders: Orders,
@@ -234,6 +236,7 @@ impl Index {
 
     fn workload(&mut self, workload: &Workload, present: bool) {
         self.count(&workload.organisation, present, |counts| &mut counts.workloads);
+        self.claims.enter(workload, present);
         for host in workload.spec.names.iter().map(|name| &name.host) {
             if present {
                 self.hosts.insert(host.clone(), workload.name.clone());
@@ -370,6 +373,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.put_exception(&held.value),
         Object::Secret(held) => inventory.put_secret(&held.value),
         Object::LicenceVeto(held) => inventory.put_veto(&held.value),
+        Object::Hosting(held) => inventory.put_hosting(&held.value),
         _ => {}
     }
 }
@@ -396,6 +400,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.remove_exception(&held.value.name),
         Object::Secret(held) => inventory.remove_secret(&held.value.workload, &held.value.name),
         Object::LicenceVeto(held) => inventory.remove_veto(&held.value.site, &held.value.workload),
+        Object::Hosting(held) => inventory.remove_hosting(&held.value.name),
         _ => {}
     }
 }

@@ -29,12 +29,14 @@ pub mod event;
 mod excluded;
 pub mod format;
 mod founding;
+mod hosting_plan;
 pub mod impact;
 mod index;
 pub mod limits;
 mod listing;
 pub mod log;
 mod names;
+mod neighbours;
 pub mod object;
 pub mod plans;
 mod precondition;
@@ -66,9 +68,11 @@ pub use format::{
     DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, OUTAGES, RELEASES, RULES, SIGN_INS,
     STALLED_LOSE_VOTES, STORED_DATA,
 };
+pub use hosting_plan::{HostedCopy, HostingEffect, HostingPlan};
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;
 pub use log::{LogEntry, LogId, Membership};
+pub use neighbours::claimed_hosts;
 pub use object::{Held, Object, schemas};
 pub use plans::{DryRun, plan_hash};
 pub use record::{AuditRecord, RecordError, RecordedEntry, chain_start};

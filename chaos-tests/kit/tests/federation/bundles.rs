@@ -27,6 +27,10 @@ fn settings(text: &str) -> Value {
     json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "plan" }, "data": { "a": text } })
 }
 
+fn ingress(host: &str) -> Value {
+    json!({ "apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": { "name": "web" }, "spec": { "rules": [{ "host": host }] } })
+}
+
 /// Returns a workload for these sites with a Deployment and further objects.
 fn spec(sites: &[&str], objects: &[Value]) -> Result<WorkloadSpec> {
     let mut spec = Workload::new("kfz", Mode::Parallel { copies: 1 })?.only_at(sites)?.spec;
@@ -237,7 +241,11 @@ async fn bad_bundles_and_killed_uploads_leave_the_copy_running() -> Result<()> {
     let nested = format!(r#"{{"a":[{}0]}}"#, r#"{"":0},"#.repeat(1_100_000));
     let mut on_node = other.manifests[0].to_value();
     on_node["spec"]["template"]["spec"]["hostPID"] = json!(true);
+    let mut honest = other.clone();
+    honest.manifests.extend(Document::from_value(&ingress("own.example")));
+    let lie = bundle::compress(ingress("neighbour.example").to_string().as_bytes());
     let bad = [
+        (forged(&federation, honest, lie, whole)?, "bundle.hosts"),
         (forged(&federation, other.clone(), packed.clone(), |bytes| bytes[9] ^= 1)?, "damaged"),
         (forged(&federation, other.clone(), bomb, whole)?, "more than 8 MiB"),
         (forged(&federation, other.clone(), packed, |bytes| bytes.truncate(99))?, "incomplete"),

@@ -181,7 +181,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
     let report = (Method::POST, path, headers, br#"{"subject":{"cluster":"nord-a"}}"#.to_vec());
     let (_, path, mut headers, _) = asked("/v1/bundles");
     headers.push(("content-type", "application/json"));
-    let key = &client.user.login(START, "CSR").key;
+    let key = client.user.public();
     let query = serde_json::json!({ "workload": "kfz", "bundle": "bundle-1", "key": key });
     let bundle = (Method::POST, path, headers, query.to_string().into_bytes());
     let login = serde_json::to_vec(&client.user.login(START, "CSR")).unwrap();
@@ -236,6 +236,10 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         ("getFormats", get("/v1/formats")),
         ("getCapacity", get("/v1/capacity?consistency=stale")),
         ("planCrypto", post("/v1/crypto/plan", "application/json", profile)),
+        (
+            "planHosting",
+            post("/v1/hosting/plan", "application/json", br#"{"name":"nord"}"#.to_vec()),
+        ),
     ])
 }
 

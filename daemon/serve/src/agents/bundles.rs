@@ -1,6 +1,7 @@
 //! Opens the bundles of a cluster's copies, and keeps their manifests. A daemon keeps no others.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use verbund_agent_core::{DesiredSecret, SecretContent};
 use verbund_keys::bundle;
@@ -17,7 +18,7 @@ pub struct Bundles(BTreeMap<WorkloadName, Of>);
 struct Of {
     /// The version of the workload.
     version: u64,
-    manifests: Result<Vec<Document>, Closed>,
+    manifests: Result<Arc<[Document]>, Closed>,
 }
 
 /// Why a bundle does not run. The reason goes into the log, so it must not quote the manifests.
@@ -36,7 +37,7 @@ impl Bundles {
         state: &State,
         workload: &Held<Workload>,
         opening: &SecretOpener,
-    ) -> Option<(&[Document], DesiredSecret)> {
+    ) -> Option<(Arc<[Document]>, DesiredSecret)> {
         let name = &workload.value.name;
         let known = self.0.remove(name).filter(|known| known.version == workload.version);
         let bundle = workload.value.spec.bundle()?;
@@ -54,15 +55,14 @@ impl Bundles {
             }
         };
 
-        let known =
-            self.0.entry(name.clone()).or_insert(Of { version: workload.version, manifests });
-        let (manifests, content) = match &known.manifests {
-            Ok(manifests) => (&manifests[..], SecretContent::Opened { data: BTreeMap::new() }),
+        let (opened, content) = match &manifests {
+            Ok(all) => (Arc::clone(all), SecretContent::Opened { data: BTreeMap::new() }),
             Err(Closed::Key(reason) | Closed::Content(reason)) => {
-                (&[][..], SecretContent::Closed { reason: reason.clone() })
+                ([].into(), SecretContent::Closed { reason: reason.clone() })
             }
         };
-        Some((manifests, DesiredSecret { name: bundle.clone(), stamp: String::new(), content }))
+        self.0.insert(name.clone(), Of { version: workload.version, manifests });
+        Some((opened, DesiredSecret { name: bundle.clone(), stamp: String::new(), content }))
     }
 
     /// Removes the manifests of other workloads.
@@ -75,7 +75,7 @@ fn open(
     state: &State,
     workload: &Workload,
     opening: &SecretOpener,
-) -> Result<Vec<Document>, Closed> {
+) -> Result<Arc<[Document]>, Closed> {
     let key =
         state.bundle_key(workload).ok_or_else(|| Closed::Key("its key is missing".to_owned()))?;
     let values =
@@ -91,5 +91,5 @@ fn open(
         }
         _ => refused("the manifests are above a limit of the federation".to_owned()),
     })?;
-    Ok(manifests)
+    Ok(manifests.into())
 }

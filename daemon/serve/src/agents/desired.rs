@@ -11,23 +11,28 @@ use verbund_agent_core::{
 use verbund_lease::Terms;
 use verbund_machine::format::QUIET_AGENTS;
 use verbund_machine::{DATABASE_CHECKS, Held, STORED_DATA, State};
+use verbund_model::neighbours::with_namespace_keys;
 use verbund_model::resource::{
     Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, StoredObject, Workload, WorkloadSpec,
 };
 use verbund_model::{Document, WorkloadName};
 
 use super::bundles::Bundles;
+use super::hosts::HostCheck;
 use super::opened::Opened;
 use super::secrets::SecretOpener;
 
 /// The copies that an agent received last. An unchanged copy stays the same `Arc`.
 #[derive(Default)]
 pub struct Copies {
-    copies: Sent,
+    copies: BTreeMap<WorkloadName, (u64, Arc<DesiredCopy>)>,
     secrets: Opened,
     sealed_manifests: Opened,
     copied: Opened,
     bundles: Bundles,
+    hosts: HostCheck,
+    /// The keys that the cluster allowed on namespaces, and the log format at that time.
+    namespace_keys: (BTreeSet<String>, u32),
 }
 
 impl Copies {
@@ -44,6 +49,12 @@ impl Copies {
         let excluded = organisations.filter(|name| state.is_excluded_organisation(name));
         let excluded: Option<Arc<[_]>> = Some(excluded.cloned().collect());
 
+        let namespace_keys = (cluster.spec.namespace_keys(), state.format());
+        if self.namespace_keys != namespace_keys {
+            self.namespace_keys = namespace_keys;
+            self.copies.clear();
+        }
+
         let mut workloads = BTreeMap::new();
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
@@ -51,27 +62,27 @@ impl Copies {
             // No agent gets the key of a bundle.
             let mut sealed = sealed_manifests.clone();
             sealed.retain(|secret| Some(secret) != workload.value.spec.bundle());
+            let opened = self.sealed_manifests.open(state, &name, &sealed, opening);
             let mut copy = DesiredCopy {
                 database: database(state, &workload.value),
                 data: self.data(state, cluster, &workload.value, opening),
                 secrets: self.secrets.open(state, &name, secrets, opening),
-                sealed_manifests: self.sealed_manifests.open(state, &name, &sealed, opening),
+                sealed_manifests: self.hosts.pass(state, &workload, opened),
                 release: Some(release(state, &workload, &copy)),
                 stored: stored(state, cluster, &name),
                 excluded: excluded.clone(),
                 ..wanted(&workload, &copy)
             };
 
-            let manifests = match self.bundles.open(state, &workload, opening) {
-                Some((opened, entry)) => {
-                    copy.sealed_manifests =
-                        copy.sealed_manifests.iter().cloned().chain([entry]).collect();
-                    opened
-                }
-                None => manifests,
+            let bundled = self.bundles.open(state, &workload, opening).map(|(manifests, entry)| {
+                let all = copy.sealed_manifests.iter().cloned().chain([entry]);
+                copy.sealed_manifests = all.collect();
+                manifests
+            });
+            let manifests = || {
+                allowed_manifests(state, cluster, &name, bundled.as_deref().unwrap_or(manifests))
             };
-            workloads
-                .insert(name.clone(), self.copies.keep(name, workload.version, copy, manifests));
+            workloads.insert(name.clone(), self.keep(&name, workload.version, copy, manifests));
         }
 
         self.bundles.keep(&workloads);
@@ -83,13 +94,14 @@ impl Copies {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
             let gone = DesiredCopy { excluded: excluded.clone(), ..gone };
-            workloads.insert(name.clone(), self.copies.keep(name, 0, gone, &[]));
+            workloads.insert(name.clone(), self.keep(&name, 0, gone, Vec::new));
         }
 
-        self.copies.0.retain(|name, _| workloads.contains_key(name));
+        self.copies.retain(|name, _| workloads.contains_key(name));
         self.secrets.keep(&workloads);
         self.sealed_manifests.keep(&workloads);
         self.copied.keep(&workloads);
+        self.hosts.keep(&workloads);
 
         Desired {
             index: state.applied().index,
@@ -147,32 +159,37 @@ impl Copies {
             recipients,
         })
     }
-}
 
-/// Each copy with the version of its workload.
-#[derive(Default)]
-struct Sent(BTreeMap<WorkloadName, (u64, Arc<DesiredCopy>)>);
-
-impl Sent {
     /// Returns the previous copy if nothing has changed. Manifests are compared by their workload's
     /// version, and cloned only after a change, because this runs for every burst of entries.
     fn keep(
         &mut self,
-        name: WorkloadName,
+        name: &WorkloadName,
         version: u64,
         copy: DesiredCopy,
-        manifests: &[Document],
+        manifests: impl FnOnce() -> Vec<Document>,
     ) -> Arc<DesiredCopy> {
-        if let Some((known, kept)) = self.0.get(&name)
+        if let Some((known, kept)) = self.copies.get(name)
             && *known == version
             && same_but_manifests(kept, &copy)
         {
             return Arc::clone(kept);
         }
-        let copy = Arc::new(DesiredCopy { manifests: manifests.into(), ..copy });
-        self.0.insert(name, (version, Arc::clone(&copy)));
+        let copy = Arc::new(DesiredCopy { manifests: manifests().into(), ..copy });
+        self.copies.insert(name.clone(), (version, Arc::clone(&copy)));
         copy
     }
+}
+
+/// Returns manifests without the labels and annotations that their namespace may not have here.
+pub fn allowed_manifests(
+    state: &State,
+    cluster: &Cluster,
+    workload: &WorkloadName,
+    manifests: &[Document],
+) -> Vec<Document> {
+    let allowed = state.namespace_keys(workload, cluster);
+    allowed.map_or_else(|| manifests.to_vec(), |keys| with_namespace_keys(manifests, &keys))
 }
 
 fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {

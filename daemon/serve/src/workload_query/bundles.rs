@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
-use verbund_agent_link::Question;
+use verbund_agent_core::ServerDryRun;
 use verbund_api::port::NoAnswer;
 use verbund_api::wire::{BundleQuery, OwnBundle};
 use verbund_identity::AskedBy;
@@ -94,20 +94,18 @@ impl Inquirer {
         sealed.map_or_else(|reason| Said::Failed { reason }, |sealed| Said::Found(Der(sealed)))
     }
 
-    /// Returns a sealed dry run with its manifests, or `None` for any other question.
+    /// Opens the manifests of a dry run, if they are sealed.
     pub(super) fn open_dry_run(
         &self,
         state: &State,
-        question: &Question,
-    ) -> Result<Option<Question>, String> {
-        let Question::DryRun(asked) = question else { return Ok(None) };
+        asked: &mut ServerDryRun,
+    ) -> Result<(), String> {
         let opener = self.0.opening.opener(state);
         let opened = waiting(|| bundle::open_dry_run(&*opener, &asked.workload, &asked.cluster));
-        let Some(manifests) = opened.transpose()? else { return Ok(None) };
-
-        let mut asked = asked.clone();
-        asked.workload.spec.manifests = manifests;
-        Ok(Some(Question::DryRun(asked)))
+        if let Some(manifests) = opened.transpose()? {
+            asked.workload.spec.manifests = manifests;
+        }
+        Ok(())
     }
 }
 

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use verbund_model::neighbours::{host, hosts};
 use verbund_model::resource::{
     Bundle, BundlePart, Der, Millis, SealedSecret, Workload, WorkloadSpec,
 };
@@ -241,7 +242,11 @@ impl State {
             &bundle.cluster_kinds,
             self.limits().kinds,
         )?;
-        Ok(true)
+
+        let odd = bundle.hosts.iter().find(|name| host(name).as_ref() != Some(name));
+        odd.map_or(Ok(true), |name| {
+            Err(form::wrong("spec.manifests[0].bundle.hosts", name, phrase::host_of_bundle()))
+        })
     }
 
     /// Fails unless the log has all of a workload's bundle.
@@ -272,7 +277,7 @@ fn named_once() -> Refusal {
 #[must_use]
 pub fn declare_bundle(name: SecretName, manifests: &[Document]) -> Bundle {
     let (kinds, cluster_kinds) = kinds_of(manifests);
-    Bundle { name, kinds, cluster_kinds, hosts: BTreeSet::new() }
+    Bundle { name, kinds, cluster_kinds, hosts: hosts(manifests) }
 }
 
 /// Runs the checks that apply runs on plain manifests, on those of a workload's bundle. Also fails

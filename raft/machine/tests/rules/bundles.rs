@@ -12,6 +12,7 @@ use verbund_model::{Accepted, Command, Document, Refusal, SecretName};
 
 use crate::exclusions::{exclude, site_order};
 use crate::market::{Market, ordered_spec, workload};
+use crate::neighbours::ingress;
 use crate::scenario::{Scenario, apply, restored, spec, unreachable};
 use crate::secrets::sealed;
 use crate::support::build::name;
@@ -312,6 +313,28 @@ fn planner_follows_the_declared_kinds() {
     scenario.federation.act(&scenario.ada(), apply("w", bundled(1, spec)));
 
     assert_eq!(scenario.placement("w").waiting, Some(Waiting::NotPlaceable));
+}
+
+#[test]
+fn hosts_of_a_bundle_have_one_owner() {
+    let with_host = |host| WorkloadSpec { manifests: documents(&[ingress(host)]), ..plain() };
+    let mut market = Market::new();
+    market.provide(workload("b", None, with_host("b.example")));
+    let all = parts(&market.scenario, 1, &["nord"]);
+    upload(&mut market.scenario, &all);
+
+    refused(&mut market.scenario, apply("w", bundled(1, with_host("b.example"))), "b.example");
+    let declared =
+        Bundle { hosts: ["B.example".to_owned()].into(), ..declare_bundle(bundle(1), &[]) };
+    let disguised = WorkloadSpec { manifests: declared.to_manifests(), ..bundled(1, plain()) };
+    refused(&mut market.scenario, apply("w", disguised), "lower case");
+
+    market
+        .scenario
+        .federation
+        .act(&market.customer, apply("w", bundled(1, with_host("w.example"))));
+    let provider = market.provider.clone();
+    market.refused(&provider, workload("b", None, with_host("w.example")), "w.example");
 }
 
 #[test]

@@ -427,6 +427,13 @@ sentences! {
     label_is(what, found, wanted) "The label {what} is {found}, wanted is {wanted}.";
     site_not_allowed(found, wanted) "The site {found} is not among the allowed ones: {wanted}.";
     licence_refused(found, wanted) "The Plattformbetreiber refuses for the licence: {found}; wanted is {wanted}.";
+    not_hosted(site, organisation) "The site {site} does not host the organisation {organisation} on this cluster.";
+    stopped_by_site(site) "The site {site} has stopped the workload.";
+    share_is_short(shortage) "The organisation's share at this site is too small. {shortage}";
+    share_needs_amount(what) "The site limits {what}, so requirements.amounts must state more than zero.";
+    outgrows_share(workload, cluster, reason) "{workload} cannot have these amounts on {cluster}. {reason} Ask the site's Plattformbetreiber for a larger share, or move the workload first";
+    allowed_twice(organisation) "an earlier entry for {organisation} covers one of these clusters; give each cluster one entry";
+    share_of_zero() "an amount of 0 admits no workload; leave the amount out for no limit, or remove the entry";
     consent_is(what, found, wanted) "The consent of {what}: {found}; wanted is {wanted}.";
     secrets_opened(what, found, wanted) "Secrets that the site {what} can open: {found}; missing is {wanted}.";
     free_are(what, found, wanted) "Free of {what}: {found}; wanted are {wanted}.";
@@ -506,6 +513,9 @@ sentences! {
     zone_of_others(zone, organisation) "zone {zone} does not list organisation {organisation}; a coordinator can add it";
     name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";
     name_is_taken(workload, host) "workload {workload} already has the name {host}";
+    host_is_taken(host) "the host name {host} belongs to another organisation, or overlaps with one that does; choose another name, or ask a coordinator for a zone with this name";
+    hosts_of_workload() "the workload's number of host names";
+    release_takes_host(host) "a sign-in cannot add the host name {host}, because another workload has it; that needs a personal key";
 
     // Absences of nodes.
     away_while_lost(site) "site {site} is lost already; an absence can be announced when it has returned";
@@ -589,6 +599,7 @@ sentences! {
 
     // Bundles.
     name_of_bundle() "'bundle-' and 16 hexadecimal digits";
+    host_of_bundle() "a host name or a wildcard in lower case, without a final dot";
     bundle_key() "the first part, and no other, must have a secret in revision 1 with the one value 'key'";
     bundle_named_once() "the only manifest and sealedManifests must name the same bundle, and nothing else may name one";
     bundle_incomplete(bundle) "{bundle} is missing or incomplete; another upload may have replaced it";

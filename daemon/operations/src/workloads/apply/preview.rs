@@ -15,9 +15,10 @@ use super::{Applied, How, RequestedChanges};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::documents::document::{Described, fixed};
+use crate::workloads::hosting::Effects;
 use crate::workloads::prepare::ready;
-use crate::workloads::rollout;
 use crate::workloads::volumes::{Applying, MissingVolumes};
+use crate::workloads::{neighbours, rollout};
 
 /// The number of workloads whose volumes are checked at the same time.
 const AT_ONCE: usize = 8;
@@ -29,6 +30,8 @@ pub struct Preview<'a> {
     pub risks: Vec<MissingVolumes>,
     /// Translated warnings.
     pub notes: Vec<String>,
+    /// The effects of changed hostings. The notes describe them.
+    pub hostings: Vec<Effects>,
     /// The hashes of the plans that were checked.
     plans: Vec<Hash>,
 }
@@ -67,7 +70,8 @@ pub async fn preview<'a>(
 ) -> Result<Preview<'a>, Failure> {
     fixed::check(client, &requested.stated).await?;
 
-    let mut notes = Vec::new();
+    let workloads = requested.workloads().map(|one| &one.workload).collect();
+    let mut notes = neighbours::warnings(client, workloads).await?;
     for described in requested.workloads() {
         notes.extend(check_release(client, described, &how).await?);
     }
@@ -89,7 +93,10 @@ pub async fn preview<'a>(
         notes.extend(one.notes);
         plans.extend(one.plan);
     }
-    Ok(Preview { requested, how, risks, notes, plans })
+
+    let hostings = requested.plan_hostings(client).await?;
+    notes.extend(hostings.iter().flat_map(Effects::lines));
+    Ok(Preview { requested, how, risks, notes, hostings, plans })
 }
 
 /// Finds the reasons for which a release would stop after its first change. Returns a warning if an
