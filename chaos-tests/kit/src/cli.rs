@@ -194,6 +194,10 @@ impl UserCli {
             .current_dir(&self.home)
             .stdin(Stdio::null())
             .env_clear();
+        // Lets any suite run its workloads from bundles.
+        if std::env::var_os("VERBUND_KIT_SEAL").is_some() && arguments.contains(&"apply") {
+            command.arg("--seal");
+        }
         for name in ["PATH", "TMPDIR", "RUST_BACKTRACE"] {
             if let Some(value) = std::env::var_os(name) {
                 command.env(name, value);
