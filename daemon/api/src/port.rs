@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use verbund_identity::{AskedBy, SignatureVerifier};
 use verbund_model::resource::{
-    Access, Cause, CryptoProfile, KeyOwner, Millis, RegisteredKey, Workload,
+    Access, Cause, CryptoProfile, Hosting, KeyOwner, Millis, RegisteredKey, Workload,
 };
 use verbund_model::view::{Event, Kind, Resource};
 use verbund_model::{
@@ -29,7 +29,7 @@ use verbund_model::{
 
 use crate::language::Localised;
 use crate::status::{Notice, Status};
-use crate::wire::{ReportAnswer, ReportQuery};
+use crate::wire::{BundleQuery, OwnBundle, ReportAnswer, ReportQuery};
 
 pub use directives::{
     Awaited, DirectiveView, Drawn, LogEndView, SeenHead, TakeError, WantedExclusion,
@@ -103,6 +103,14 @@ pub trait Federation: Send + Sync + 'static {
         query: ReportQuery,
         by: AskedBy,
     ) -> impl Future<Output = Result<(SiteName, Result<ReportAnswer, NoAnswer>), Refusal>> + Send;
+
+    /// Asks the recipients of a bundle for its key. Returns the answer of one, with the name of its
+    /// site. Fails if the workload has no such bundle, or if the caller may not read it.
+    fn ask_bundle(
+        &self,
+        query: BundleQuery,
+        by: AskedBy,
+    ) -> impl Future<Output = Result<(SiteName, Result<OwnBundle, NoAnswer>), Refusal>> + Send;
 
     /// Returns which log formats are enabled, and which ones each node supports. Asks all nodes.
     fn formats(&self) -> impl Future<Output = Formats> + Send;
@@ -258,6 +266,8 @@ pub enum Question {
     Capacity,
     /// The effects of a change to this crypto profile.
     Crypto(Box<CryptoProfile>),
+    /// The effects of this hosting on the workloads at its site.
+    Hosting(Box<Hosting>),
     /// The effects of an exclusion, with its directive. The directive follows the one with this
     /// number and hash. `None` if it is the first.
     Exclude(Box<WantedExclusion>, Option<(u64, Hash)>),

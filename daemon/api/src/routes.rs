@@ -58,6 +58,7 @@ pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
         .route("/v1/capacity", get(planning::capacity::<F>))
         .route("/v1/formats", get(formats::formats::<F>))
         .route("/v1/crypto/plan", post(planning::crypto::<F>))
+        .route("/v1/hosting/plan", post(planning::hosting::<F>))
         .route("/v1/directives/impact", post(directives::impact::<F>))
         .route("/v1/directives/log-end", get(directives::log_end::<F>))
         .route("/v1/directives/live", get(directives::list::<F>).post(directives::submit::<F>))
@@ -71,6 +72,7 @@ pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
         .route("/v1/workloads/{name}/dry-run", post(asked::dry_run::<F>))
         .route("/v1/workloads/{name}/proof", post(asked::prove::<F>))
         .route("/v1/reports", post(asked::report::<F>))
+        .route("/v1/bundles", post(asked::bundle::<F>))
         .route("/v1/audit/export", get(audit::export::<F>))
         .route("/v1/watch", get(watch::watch::<F>))
         .route("/v1/{kind}", get(resources::list::<F>))
@@ -101,6 +103,7 @@ pub fn describe(to: &mut Description) {
     planning::describe_capacity(to);
     formats::describe(to);
     planning::describe_crypto(to);
+    planning::describe_hosting(to);
 
     directives::describe_impact(to);
     directives::describe_log_end(to);
@@ -118,6 +121,7 @@ pub fn describe(to: &mut Description) {
     asked::describe_dry_run(to);
     asked::describe_proof(to);
     asked::describe_report(to);
+    asked::describe_bundle(to);
 
     audit::describe(to);
     watch::describe(to);

@@ -3,6 +3,7 @@
 
 pub mod alerts;
 pub mod apply;
+pub mod bundle;
 pub mod classes;
 pub mod cluster;
 pub mod connections;
@@ -15,9 +16,11 @@ pub mod drill;
 pub mod files;
 pub mod forecast;
 pub mod hooks;
+pub mod hosting;
 pub mod kept;
 pub mod logs;
 pub mod moves;
+mod neighbours;
 pub mod outage;
 pub mod placing;
 pub mod plan;

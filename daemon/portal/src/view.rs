@@ -118,7 +118,7 @@ fn kinds(callers: &[&Caller], subscriptions: &[&Subscription]) -> Vec<Kind> {
     // Pages read the history of an order, stored data and outages themselves. Older sites know no
     // sign-ins.
     let is_needed = |kind: &Kind| match kind {
-        Kind::OrderEvent | Kind::StoredData | Kind::Outage => false,
+        Kind::OrderEvent | Kind::StoredData | Kind::Outage | Kind::Hosting => false,
         Kind::SignIn => signs_in,
         _ if has_alerts && alerts::KINDS.contains(kind) => true,
         _ => has_pages || facts::KINDS.contains(kind) || own.contains(kind),

@@ -150,6 +150,7 @@ pub async fn status(node: &NodeHandle, about: &About, reader: &Reader) -> Status
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
             .chain(of_volumes.warnings)
+            .chain(super::neighbours::warnings(&state, reader))
             .collect(),
         alarms: excluded::alarm(node, &about.site)
             .into_iter()

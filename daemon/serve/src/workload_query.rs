@@ -7,6 +7,7 @@
 //! them.
 
 pub(crate) mod authorise;
+mod bundles;
 mod reports;
 
 use std::sync::Arc;
@@ -20,15 +21,17 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_agent_link::{AgentAnswer, QueryError, Question, Questions};
 use verbund_api::port::{CopyAnswer, Formats, NoAnswer, NodeFormat, SignedQuestion};
-use verbund_api::wire::ReportQuery;
+use verbund_api::wire::{BundleQuery, ReportQuery};
 use verbund_identity::AskedBy;
 use verbund_machine::{FORMAT, State};
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::CopyRole;
+use verbund_model::resource::{CopyRole, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, NodeId, Refusal, SiteName};
 use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
 
+use crate::agents::SecretOpener;
+use crate::agents::desired::allowed_manifests;
 use crate::rules::Measurer;
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
@@ -54,6 +57,8 @@ enum OfNode {
     KnownFormat {},
     /// Asks for a report on behalf of a user.
     Report { query: ReportQuery, by: Box<AskedBy> },
+    /// Asks for the key of a bundle on behalf of its owner. The key has existed since `index`.
+    BundleKey { query: BundleQuery, by: Box<AskedBy>, index: u64 },
 }
 
 /// A node's answer.
@@ -102,6 +107,7 @@ struct Inner {
     site: SiteName,
     questions: Questions,
     measurer: Measurer,
+    opening: SecretOpener,
 }
 
 impl Inquirer {
@@ -112,8 +118,9 @@ impl Inquirer {
         site: SiteName,
         questions: Questions,
         measurer: Measurer,
+        opening: SecretOpener,
     ) -> Self {
-        Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer }))
+        Self(Arc::new(Inner { node: node.clone(), me, site, questions, measurer, opening }))
     }
 
     /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters,
@@ -279,7 +286,17 @@ impl Inquirer {
                 "user requested removal of the data that a copy left on a cluster");
         }
 
-        self.0.questions.ask(cluster, question).await.map_or_else(Said::from, Said::Found)
+        // A dry run can create the namespace.
+        let mut question = question.clone();
+        if let (Question::DryRun(asked), Some(held)) = (&mut question, state.cluster(cluster)) {
+            if let Err(reason) = self.open_dry_run(&state, asked) {
+                return Said::Failed { reason };
+            }
+            let Workload { name, spec, .. } = &mut asked.workload;
+            spec.manifests = allowed_manifests(&state, &held.value, name, &spec.manifests);
+        }
+
+        self.0.questions.ask(cluster, &question).await.map_or_else(Said::from, Said::Found)
     }
 }
 
@@ -309,6 +326,9 @@ impl Inquiries for Inquirer {
                 Ok(OfNode::KnownFormat {}) => return json(&FORMAT),
                 Ok(OfNode::Report { query, by }) => {
                     return json(&inquirer.own_report(&query, &by).await);
+                }
+                Ok(OfNode::BundleKey { query, by, index }) => {
+                    return json(&inquirer.own_bundle_key(&query, &by, index).await);
                 }
                 Err(_) => {}
             }

@@ -5,11 +5,16 @@ use imbl::OrdMap;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::phrase;
 use verbund_model::resource::{Access, Budget, KeyOwner, Millis};
-use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, UserId, WorkloadName};
+use verbund_model::{
+    ClusterName, Command, KeyId, OrgName, Refusal, UserId, WorkloadName, WrittenResource,
+};
 
 use crate::command_context::conflict;
 use crate::object::Object;
 use crate::state::State;
+
+/// Bytes that uploads may use beyond the budget, because a bundle arrives before it replaces another.
+const UPLOAD_ROOM: u64 = 8 << 20;
 
 /// The account that an envelope is charged to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,8 +70,13 @@ impl Usages {
         }
 
         if let Some(organisation) = charged(object) {
-            add(&mut self.of(organisation).stored_bytes, object.stored_size() as u64, present);
+            self.count_bytes(organisation, object.stored_size(), present);
         }
+    }
+
+    /// Counts stored bytes if `present`, otherwise takes them back.
+    pub(crate) fn count_bytes(&mut self, organisation: &OrgName, bytes: usize, present: bool) {
+        add(&mut self.of(organisation).stored_bytes, bytes as u64, present);
     }
 
     /// Counts the name of a workload if `present`, otherwise takes it back.
@@ -125,6 +135,7 @@ pub const fn is_urgent(command: &Command) -> bool {
             | C::ConfirmFence { .. }
             | C::CordonCluster { .. }
             | C::SetLicenceVeto { .. }
+            | C::Apply { resource: WrittenResource::Hosting(_) }
             | C::WithdrawConsent { .. }
             | C::TakeWorkload { .. }
             | C::DeleteWorkload { .. }
@@ -189,7 +200,9 @@ impl State {
         {
             return Err(conflict(phrase::names_used_up(top, budget.workloads)));
         }
-        if usage.stored_bytes >= budget.stored_bytes && self.grows(command) {
+
+        let room = if matches!(command, Command::UploadBundle(_)) { UPLOAD_ROOM } else { 0 };
+        if usage.stored_bytes >= budget.stored_bytes + room && self.grows(command) {
             return Err(conflict(phrase::storage_used_up(top, budget.stored_bytes >> 20)));
         }
         Ok(())
@@ -203,8 +216,9 @@ impl State {
         }
 
         match command {
-            C::ApplyWorkload { name, spec, .. } => {
-                self.workload(name).is_none_or(|old| size(spec) > size(&old.value.spec))
+            C::ApplyWorkload { name, organisation, spec, .. } => {
+                let whole = |spec| size(spec) + self.bundle_bytes(organisation, name, spec);
+                self.workload(name).is_none_or(|old| whole(spec) > whole(&old.value.spec))
             }
             C::ApplySecret { workload, name, sealed, .. } => self
                 .secret(&(workload.clone(), name.clone()))
@@ -212,7 +226,8 @@ impl State {
             C::Order { step, .. } => {
                 matches!(step, OrderStep::Place { .. } | OrderStep::Report(_) | OrderStep::Reply(_))
             }
-            C::ApplyCatalogueEntry { .. }
+            C::UploadBundle(_)
+            | C::ApplyCatalogueEntry { .. }
             | C::CreateSubOrganisation { .. }
             | C::CreateUser { .. }
             | C::AddUserKey { .. } => true,

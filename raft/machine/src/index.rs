@@ -21,6 +21,7 @@ pub(crate) use self::orders::Due;
 use self::orders::Orders;
 use crate::budgets::Usages;
 use crate::command::LastPlaces;
+use crate::neighbours::Claims;
 use crate::object::Object;
 use crate::reader::ShareChanges;
 
@@ -59,6 +60,9 @@ pub(crate) struct Index {
     pub(crate) vetoes: Sets<WorkloadName, SiteName>,
     pub(crate) veto_counts: OrdMap<SiteName, u64>,
     pub(crate) secrets: Sets<WorkloadName, SecretName>,
+    /// The workloads with an unfinished bundle, by organisation and by the time at which it expires.
+    pub(crate) uploads: Sets<OrgName, WorkloadName>,
+    pub(crate) upload_ends: OrdSet<(Millis, (OrgName, WorkloadName))>,
     pub(crate) stored_at: Sets<ClusterName, WorkloadName>,
     pub(crate) stored_of: Sets<WorkloadName, ClusterName>,
     /// The number of stored objects in each cluster.
@@ -68,6 +72,7 @@ pub(crate) struct Index {
     pub(crate) hosts: OrdMap<HostName, WorkloadName>,
     /// The names of workloads below each name.
     pub(crate) hosts_below: Sets<HostName, HostName>,
+    pub(crate) claims: Claims,
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
     pub(crate) orders: Orders,
@@ -237,12 +242,22 @@ impl Index {
         *count = if present { count.saturating_add(own) } else { count.saturating_sub(own) };
     }
 
+    pub(crate) fn upload(&mut self, at: &(OrgName, WorkloadName), until: Millis, present: bool) {
+        self.uploads.set(&at.0, at.1.clone(), present);
+        if present {
+            self.upload_ends.insert((until, at.clone()));
+        } else {
+            self.upload_ends.remove(&(until, at.clone()));
+        }
+    }
+
     pub(crate) fn put_last_places(&mut self, workload: &WorkloadName, places: &LastPlaces) {
         self.inventory.put_last_places(workload, &places.clusters, &places.with_local_claims);
     }
 
     fn workload(&mut self, workload: &Workload, present: bool) {
         self.count(&workload.organisation, present, |counts| &mut counts.workloads);
+        self.claims.enter(workload, present);
         for host in workload.spec.names.iter().map(|name| &name.host) {
             if present {
                 self.hosts.insert(host.clone(), workload.name.clone());
@@ -380,6 +395,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.put_exception(&held.value),
         Object::Secret(held) => inventory.put_secret(&held.value),
         Object::LicenceVeto(held) => inventory.put_veto(&held.value),
+        Object::Hosting(held) => inventory.put_hosting(&held.value),
         _ => {}
     }
 }
@@ -406,6 +422,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Exception(held) => inventory.remove_exception(&held.value.name),
         Object::Secret(held) => inventory.remove_secret(&held.value.workload, &held.value.name),
         Object::LicenceVeto(held) => inventory.remove_veto(&held.value.site, &held.value.workload),
+        Object::Hosting(held) => inventory.remove_hosting(&held.value.name),
         _ => {}
     }
 }

@@ -30,12 +30,14 @@ pub mod event;
 mod excluded;
 pub mod format;
 mod founding;
+mod hosting_plan;
 pub mod impact;
 mod index;
 pub mod limits;
 mod listing;
 pub mod log;
 mod names;
+mod neighbours;
 pub mod object;
 pub mod plans;
 mod precondition;
@@ -59,6 +61,7 @@ mod written;
 
 pub use alarm::Alarm;
 pub use apply::Applied;
+pub use command::{check_bundled, declare_bundle};
 pub use command::{check_lent_fields, check_lent_stage, is_from_person, offer_digest, offer_of};
 pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
@@ -67,9 +70,11 @@ pub use format::{
     DATA_COPIES, DATABASE_CHECKS, FORMAT, ORDER_HISTORY, OUTAGES, RELEASES, RULES, SIGN_INS,
     STALLED_LOSE_VOTES, STORED_DATA,
 };
+pub use hosting_plan::{HostedCopy, HostingEffect, HostingPlan};
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;
 pub use log::{LogEntry, LogId, Membership};
+pub use neighbours::claimed_hosts;
 pub use object::{Held, Object, schemas};
 pub use plans::{DryRun, plan_hash};
 pub use reader::Reader;

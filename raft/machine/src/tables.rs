@@ -8,11 +8,12 @@ use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
-use crate::command::{AwayPeriod, BeforeChange, LastPlaces, QuietUntil};
+use crate::command::{AwayPeriod, BeforeChange, LastPlaces, Part, QuietUntil, Upload};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
 use crate::log::{LogId, Membership};
+use crate::neighbours::Established;
 use crate::object::{Held, Object};
 use crate::session::{Answer, InvitationAnswer, LastSession, Session};
 use crate::sum::Sum;
@@ -193,8 +194,11 @@ verbund_model::kinds!(tables! {
     gaps: GapEnd,
     before_changes: BeforeChange,
     last_places: LastPlaces,
+    established: Established,
     stalls: Stall,
     quiet_agents: QuietUntil,
+    uploads: Upload,
+    parts: Part,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -226,6 +230,12 @@ impl Tables {
         }
         for (workload, places) in self.last_places.iter() {
             index.put_last_places(workload, places);
+        }
+        for ((organisation, ..), part) in self.parts.iter() {
+            index.usages.count_bytes(organisation, part.bytes(), true);
+        }
+        for (at, upload) in self.uploads.iter() {
+            index.upload(at, upload.until, true);
         }
         for ((key, number), session) in self.sessions.iter() {
             index.session_ends.insert((session.until, session.id), (*key, *number));

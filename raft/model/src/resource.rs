@@ -9,6 +9,7 @@ mod agent_report;
 mod amounts;
 mod authority;
 mod away;
+mod bundle;
 mod catalogue;
 mod change;
 mod cluster;
@@ -21,6 +22,7 @@ mod directive;
 mod exception;
 mod federation;
 mod finding;
+mod hosting;
 mod kind_names;
 mod land;
 mod maintenance;
@@ -54,6 +56,7 @@ pub use agent_report::{ObservationUpdate, StoredReport};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;
+pub use bundle::{Bundle, BundlePart};
 pub use catalogue::{CatalogueEntry, Policy};
 pub use change::{ChangeKind, ChangeTicket, Coverage};
 pub use cluster::{
@@ -78,6 +81,7 @@ pub use federation::{
     Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile,
 };
 pub use finding::ReportedFinding;
+pub use hosting::{Allowance, Guest, Hosting, Share};
 pub use kind_names::KindNames;
 pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};

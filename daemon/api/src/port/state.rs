@@ -44,7 +44,7 @@ impl<D: Fn(&KeyId) -> bool> StateReader<D> {
                 self.check_workload(workload)
             }
             Question::Capacity => Ok(()),
-            Question::Crypto(_) | Question::Exclude(..) => {
+            Question::Crypto(_) | Question::Hosting(_) | Question::Exclude(..) => {
                 self.state.check_sees_everything(&self.reader)
             }
         }
@@ -167,6 +167,7 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync + 'static> ReadState for StateReader<D>
             }
             Question::Capacity => to_raw_value(&self.state.capacity_for(&self.reader, now)),
             Question::Crypto(profile) => to_raw_value(&self.state.crypto_plan(profile)),
+            Question::Hosting(hosting) => to_raw_value(&self.state.hosting_plan(hosting, now)?),
             Question::Exclude(wanted, after) => {
                 to_raw_value(&exclusion(&self.state, wanted, *after, now)?)
             }

@@ -89,6 +89,20 @@ impl Federation for Node {
         })
     }
 
+    async fn ask_bundle(
+        &self,
+        _: verbund_api::wire::BundleQuery,
+        _: verbund_identity::AskedBy,
+    ) -> Result<
+        (
+            verbund_model::SiteName,
+            Result<verbund_api::wire::OwnBundle, verbund_api::port::NoAnswer>,
+        ),
+        Refusal,
+    > {
+        Ok(("nord".parse().unwrap(), Err(verbund_api::port::NoAnswer::Older)))
+    }
+
     async fn ask_report(
         &self,
         _: verbund_api::wire::ReportQuery,
@@ -421,6 +435,7 @@ async fn resources_match_the_description() {
             ],
             &[Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::OrderEvent],
             &[Kind::StoredData, Kind::Outage],
+            &[Kind::Hosting],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

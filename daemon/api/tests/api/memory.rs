@@ -150,6 +150,10 @@ impl ReadState for State {
                 "from": CryptoProfile::default(), "to": profile, "downwards": profile.rises_from(&CryptoProfile::default()).err(),
                 "stragglers": [], "quorum": true, "retiring": [],
             }),
+            Question::Hosting(_) => json!({
+                "copies": [{"workload": WORKLOAD, "cluster": "nord-a", "role": "active", "effect": "stops", "to": null}],
+                "exceeded": [0],
+            }),
             Question::Capacity => json!([{
                 "site": "nord", "canBeLost": false, "active": 1, "standby": 0, "wouldNotFit": [WORKLOAD], "withoutStandby": [],
             }]),
@@ -562,6 +566,20 @@ impl Federation for Port {
             changed.changed().await.ok().map(|()| ((), changed))
         })
         .boxed()
+    }
+
+    async fn ask_bundle(
+        &self,
+        _: verbund_api::wire::BundleQuery,
+        _: verbund_identity::AskedBy,
+    ) -> Result<
+        (
+            verbund_model::SiteName,
+            Result<verbund_api::wire::OwnBundle, verbund_api::port::NoAnswer>,
+        ),
+        Refusal,
+    > {
+        Ok(("nord".parse().unwrap(), Err(verbund_api::port::NoAnswer::Older)))
     }
 
     async fn ask_report(

@@ -155,6 +155,15 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ApplySecret { workload, name, .. } => {
             t!("did-apply-secret", name = format!("{workload}.{name}"))
         }
+        C::UploadBundle(part) => {
+            let (workload, number) = (part.workload.as_str(), u32::from(part.number) + 1);
+            t!(
+                "did-upload-bundle",
+                workload = workload,
+                number = number,
+                count = u32::from(part.count)
+            )
+        }
         C::ResealSecret { workload, name, .. } => {
             t!("did-reseal-secret", name = format!("{workload}.{name}"))
         }
@@ -226,6 +235,12 @@ fn command_told(state: &State, command: &Command) -> String {
             let addresses = listed(set.addresses.values().flatten());
             t!("did-apply-addresses", cluster = set.cluster.to_string(), addresses = addresses)
         }
+        C::Apply { resource: WrittenResource::Hosting(hosting) } => t!(
+            "did-apply-hosting",
+            site = hosting.name.as_str(),
+            organisations = listed(hosting.allow.iter().map(|entry| &entry.organisation)),
+            stopped = listed(&hosting.stop)
+        ),
         C::Apply { resource: WrittenResource::SealingKey(_) } => t!("did-register-sealing-key"),
         C::Apply { resource: WrittenResource::SealedSignature(sealed) } => {
             t!("did-seal-signature", hash = sealed.draft.short())

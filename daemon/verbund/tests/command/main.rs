@@ -4,6 +4,7 @@
 
 mod administrators;
 mod alarms;
+mod bundles;
 mod census;
 mod certificates;
 mod chart;
@@ -25,6 +26,7 @@ mod foreseeing;
 mod generated;
 mod guard;
 mod hooks;
+mod hosting;
 mod joining;
 mod kept_data;
 mod limits;
@@ -34,6 +36,7 @@ mod manual;
 mod monitoring;
 mod moving;
 mod names;
+mod neighbours;
 mod old_commands;
 mod pod_security;
 mod pods;

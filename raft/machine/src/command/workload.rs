@@ -5,7 +5,7 @@ use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, LicenceVeto, Millis,
     Mode, Organisation, Placement, Workload,
 };
-use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
+use verbund_model::{Accepted, Command, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
 
 use super::planning::sound_plan;
@@ -26,9 +26,15 @@ impl CommandContext<'_> {
     ) -> Decision {
         let name = &workload.name.clone();
         self.state.check_applied(&workload)?;
+        self.state.check_uploaded(&workload)?;
         let old = self.state.find::<Workload>(name);
         if let Some(old) = old.filter(|old| old.value == workload) {
             return Ok(Accepted::Unchanged { version: old.version });
+        }
+
+        // An order only takes a change back.
+        if !matches!(self.author.statement.command, Command::Order { .. }) {
+            self.state.check_lent_hosts(&self.author.key, &workload)?;
         }
 
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
@@ -62,6 +68,7 @@ impl CommandContext<'_> {
         if new_database {
             self.delete_replication(name);
         }
+        self.finish_upload(&workload);
         self.apply_data_copy(&workload);
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
 
@@ -129,12 +136,14 @@ impl CommandContext<'_> {
         for site in self.state.index.vetoes.of(name) {
             self.delete::<LicenceVeto>(&(site, name.clone()));
         }
+        self.delete_bundles(name, &[]);
         self.forget_secrets_without_data(name);
         self.delete_incidents(name);
         for change in self.state.index.changes.of(name) {
             self.delete::<ChangeTicket>(&change);
         }
 
+        self.state.tables.established.take(name);
         self.delete::<Workload>(name);
         if self.state.format() >= LAST_OWNERS {
             self.state.index.usages.count_name(&owner.0, true);
@@ -183,6 +192,8 @@ impl State {
         self.check_hold(workload)?;
         self.check_ordered(workload)?;
         self.check_customer_stays(workload)?;
+        self.check_shares(workload)?;
+        self.check_hosts(workload)?;
         self.check_names(workload)
     }
 
@@ -233,6 +244,7 @@ impl State {
         }
 
         inventory.put_workload(workload);
+        self.uploaded_key(workload).into_iter().for_each(|key| inventory.put_secret(key));
         self.ordered_consent(&workload.name)
             .iter()
             .for_each(|consent| inventory.put_consent(consent));

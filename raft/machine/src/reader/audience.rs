@@ -60,6 +60,7 @@ impl Audience {
             | K::SealedSignature
             | K::Task
             | K::Finding
+            | K::Hosting
             | K::Verdict
             | K::Workload
             | K::Placement
@@ -125,6 +126,8 @@ impl State {
 
     fn sight_of_party(&self, member: &Member, object: &Object) -> Sight {
         let owns = |workload| self.is_owner(member, workload);
+        let runs_site =
+            |site| self.site(site).is_some_and(|it| member.is_staff_of(&it.value.organisation));
 
         whole_if(match object {
             Object::Workload(held) if member.runs(&held.value.organisation, &held.value.name) => {
@@ -161,9 +164,8 @@ impl State {
                 _ => false,
             },
             Object::Task(held) => held.value.organisation.iter().any(|one| member.is_staff_of(one)),
-            Object::Finding(held) => self
-                .site(&held.value.site)
-                .is_some_and(|site| member.is_staff_of(&site.value.organisation)),
+            Object::Finding(held) => runs_site(&held.value.site),
+            Object::Hosting(held) => runs_site(&held.value.name),
 
             Object::Placement(held) => {
                 self.sight_of_workload(member, &held.value.workload) != Sight::Hidden

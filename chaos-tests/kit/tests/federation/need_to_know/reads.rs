@@ -22,7 +22,7 @@ const WORKLOAD: &str = "geheim-akte";
 
 /// Commands for the routes that need a signed question or a body, or that stream. Others are called
 /// directly.
-const BY_COMMAND: [(&str, &str); 12] = [
+const BY_COMMAND: [(&str, &str); 13] = [
     ("GET /v1/audit/export", "audit list"),
     ("GET /v1/directives/live/watch", "get directives -o wide"),
     ("GET /v1/workloads/{name}/logs", "logs NAME"),
@@ -34,6 +34,7 @@ const BY_COMMAND: [(&str, &str); 12] = [
     ("POST /v1/workloads/{name}/proof", "drill NAME --yes"),
     ("POST /v1/workloads/{name}/dry-run", "plan --server FILE --org justiz"),
     ("POST /v1/plan", "plan FILE --org justiz"),
+    ("POST /v1/bundles", "get workload NAME -o yaml"),
     ("POST /v1/reports", "check --cluster s1-1"),
 ];
 /// Routes that answer with nothing but the outcome of what the caller has sent.
@@ -288,7 +289,12 @@ async fn read_directly(
     let profile = json!({ "version": 2, "groups": ["SECP384R1"], "suites": ["TLS13_AES_256_GCM_SHA384"], "authors": ["p384"] });
     let exclusion =
         json!({ "excludeOrganisation": { "organisation": "justiz", "reason": "test" } });
-    for (path, body) in [("/v1/crypto/plan", profile), ("/v1/directives/impact", exclusion)] {
+    let hosting = json!({ "name": "s1", "allow": [] });
+    for (path, body) in [
+        ("/v1/crypto/plan", profile),
+        ("/v1/hosting/plan", hosting),
+        ("/v1/directives/impact", exclusion),
+    ] {
         let answer = connection.post(path, "application/json", body.to_string().into()).await?;
         ensure!(answer.status != 400, "{answer:?}");
         found.search(path, &String::from_utf8_lossy(&answer.body), "");
