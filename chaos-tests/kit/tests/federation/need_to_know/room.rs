@@ -53,16 +53,9 @@ async fn flood_of_refused_changes_stops_only_its_organisation() -> Result<()> {
     let written = federation.status(0)?["applied"].as_u64().context("no index")? - before;
     ensure!(written < sequence, "{written} entries for {sequence} envelopes");
 
-    let workload = file(&federation, &document(&Workload::new("web", PARALLEL)?))?;
-    let key = Author::new(federation.id)?.public_key().to_string();
-    expect(&federation, "kreis", &format!("create user next --org kreis --key {key}"), 0, "")?;
-    expect(
-        &federation,
-        "stadt",
-        &format!("apply --org stadt {workload}"),
-        1,
-        "coordinators can raise dailyMiB",
-    )?;
+    let create = format!("create user --key {}", Author::new(federation.id)?.public_key());
+    expect(&federation, "stadt", &format!("{create} --org stadt"), 1, "can raise dailyMiB")?;
+    expect(&federation, "kreis", &format!("{create} --org kreis"), 0, "")?;
     expect(&federation, "stadt", "delete user thief --org stadt --yes", 0, "")?;
 
     set_settings(&federation, &budgets(2))?;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use verbund_machine::{Among, Detail, State, StateEvent};
+use verbund_machine::{Among, Detail, Reader, State, StateEvent};
 use verbund_model::KeyId;
 use verbund_model::view::{Change, Kind, Resource};
 
@@ -22,7 +22,8 @@ impl Watcher {
     /// Applies the events of an entry. Panics if the copy then differs from the lists.
     pub fn follow(&mut self, state: &State, events: &[StateEvent]) {
         let (reader, listed) = (state.reader(&self.key), listed(state, &self.key));
-        if state.share_changed(&self.key) == state.applied().index {
+        // The API ends the watch of a revoked key.
+        if reader == Reader::Nobody || state.share_changed(&self.key) == state.applied().index {
             self.copy = listed;
             return;
         }
