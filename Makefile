@@ -172,7 +172,7 @@ test-models:
 system-programs: helm
 	@.ci/install/chart-tools
 	$(need) openssl python3 python3-cryptography softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \
-	  chromium chromium-driver prometheus prometheus-alertmanager rsync stunnel4
+	  chromium chromium-driver prometheus prometheus-alertmanager rsync stunnel4 faketime
 
 test-system: system-programs
 	@.ci/test system $(ONLY)

@@ -286,7 +286,7 @@ async fn read_directly(
         called.push(format!("GET {route}"));
     }
 
-    let profile = json!({ "version": 2, "groups": ["SECP384R1"], "suites": ["TLS13_AES_256_GCM_SHA384"], "authors": ["p384"] });
+    let profile = json!({ "version": 2, "groups": ["secp384r1"], "suites": ["TLS_AES_256_GCM_SHA384"], "authors": ["p384"] });
     let exclusion =
         json!({ "excludeOrganisation": { "organisation": "justiz", "reason": "test" } });
     let hosting = json!({ "name": "s1", "allow": [] });

@@ -112,7 +112,7 @@ async fn owner_without_a_site_fails_over_while_all_disks_are_low() -> Result<()>
     }
     expect(&federation, "justiz", "failover asks --yes", 0, "")?;
     until_ready(&federation, "asks", is_elsewhere).await?;
-    expect(&federation, "justiz", "audit report --workload asks", 0, "justiz.admin")?;
+    expect(&federation, "justiz", "audit report --workload asks", 0, "justiz/admin")?;
 
     federation.add_context("operator", 1, "admin-o1")?;
     let old = Placed::read(&Market(&federation).get("justiz", "placement unfenced")?)?;
