@@ -2,8 +2,6 @@
 
 mod setup;
 
-pub use self::setup::document;
-
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -19,6 +17,7 @@ use verbund_model::NodeId;
 use verbund_model::resource::Millis;
 use verbund_testbed::{Space, Testbed, WAIT_TIMEOUT, until_blocking};
 
+pub use self::setup::document;
 use crate::desk::Desk;
 use crate::load::{self, History, Load, TRY};
 use crate::machine::{METRICS, Machine};

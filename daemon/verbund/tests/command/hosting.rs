@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use verbund_kit::Said;
 
+use crate::neighbours::observe;
 use crate::two_clusters::{Page, Scene, TestCluster, workload};
 
 #[track_caller]
@@ -59,4 +60,32 @@ fn site_stops_a_workload_during_a_freeze_and_takes_it_back() {
     hosting("apply", json!({ "allow": [share] })).expect(0);
     spec["requirements"]["amounts"]["cpuMillis"] = 1500.into();
     contains(&scene.apply("anna", "Workload", "fach", &spec), &["share at this site is too small"]);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn stopped_workload_keeps_its_claim_and_returns_with_its_owner() {
+    let scene = Scene::new();
+    let (nord, sued) = (TestCluster::new("192.0.2.1", false), TestCluster::new("192.0.2.2", false));
+    let _first = scene.agent("sued-1", &sued);
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "akten" },
+        "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } } });
+    let mut spec = workload(&[claim]);
+    spec["standby"] = Value::Null;
+    scene.apply("anna", "Workload", "fach", &spec).expect(0);
+    scene.until("get stored-data -o json", |said| said.out.contains("\"local\""));
+    let _second = scene.agent("nord-1", &nord);
+    let claims = || observe(&sued).claims.unwrap_or_default();
+    let before = claims();
+
+    let file = scene.document("Hosting", "sued", &json!({ "stop": ["fach"] }));
+    scene.run("bert", &format!("apply --yes -f {file}")).expect(0);
+    scene.until("get placements fach -o json", |said| said.out.contains("\"copies\": []"));
+    assert!(sued.simulated.serving().is_empty() && nord.simulated.serving().is_empty());
+
+    scene.run("bert", "delete hosting sued --yes").expect(0);
+    scene.run("anna", "failover fach --to sued-1 --yes").expect(0);
+    scene.until("get workloads", |_| !sued.simulated.serving().is_empty());
+    assert_eq!(claims()[0]["metadata"]["uid"], before[0]["metadata"]["uid"]);
+    assert!(nord.simulated.serving().is_empty());
 }

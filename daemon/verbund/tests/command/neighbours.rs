@@ -19,7 +19,7 @@ fn ingress(name: &str, host: &str) -> Value {
         "spec": { "ingressClassName": "nginx", "rules": [{ "host": host }] } })
 }
 
-fn observe(cluster: &TestCluster) -> ObservedCopy {
+pub fn observe(cluster: &TestCluster) -> ObservedCopy {
     let name: WorkloadName = "fach".parse().unwrap();
     let all = block_on(cluster.simulated.observe(&[(name.clone(), [].into())].into())).unwrap();
     ObservedCopy::clone(&all[&name])

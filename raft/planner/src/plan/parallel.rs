@@ -114,6 +114,16 @@ fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
         return Err(Refused::AlreadyThere { cluster: target });
     }
 
+    // A copy that a rule has stopped returns to its claims. No other copy leaves for it.
+    let (local, live) = (draft.workspace.inventory.local_claims(&draft.demand.name), live(draft));
+    if local.is_some_and(|all| all.contains(&target))
+        && live.len() + dead.len() < draft.demand.copies()
+    {
+        draft.unfit(&target, &live).map_or(Ok(()), Err)?;
+        draft.activate(&target, &live);
+        return Ok(());
+    }
+
     let Some(from) = dead.first().cloned().or_else(|| leaving(draft, Some(&target))) else {
         return Err(Refused::NotActive);
     };
