@@ -190,7 +190,8 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let measurer = Measurer::new(&started, config, questions.clone(), author, image_keys);
     endless.spawn(measurer.clone().run());
     let Enrolment { node, site, .. } = &started.enrolment;
-    let inquirer = Inquirer::new(&started.node, *node, site.clone(), questions, measurer);
+    let opening = agents::SecretOpener::new(started.keys.clone(), site.clone());
+    let inquirer = Inquirer::new(&started.node, *node, site.clone(), questions, measurer, opening);
     let shutdown = CancellationToken::new();
     spawn_services(config, &started, inquirer, admin, metrics, &stop, &shutdown, &mut tasks)?;
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;
@@ -288,14 +289,8 @@ fn spawn_services(
     let clocks = started.clocks.clone();
     tasks.spawn(clocks::run(started.node.clone(), start::dialer(config)?, clocks, stop.clone()));
     tasks.spawn(backfill::run(started.node.clone(), chain, config.archive_days, stop.clone()));
-    if let Some(days) = config.archive_days {
-        tasks.spawn(retention::run(
-            started.node.clone(),
-            started.genesis.clone(),
-            days,
-            stop.clone(),
-        ));
-    }
+    let genesis = started.genesis.clone();
+    tasks.spawn(retention::run(started.node.clone(), genesis, config.archive_days, stop.clone()));
 
     if let Some((settings, delivery)) = config.syslog.clone().zip(started.delivery.clone()) {
         let sink = syslog::Sink {

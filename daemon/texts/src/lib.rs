@@ -42,11 +42,13 @@ macro_rules! files {
 }
 
 files!(
+    "access.ftl",
     "alarm.ftl",
     "alerts.ftl",
     "apply.ftl",
     "audit.ftl",
     "backup.ftl",
+    "bundles.ftl",
     "catalogue.ftl",
     "check.ftl",
     "checklist.ftl",

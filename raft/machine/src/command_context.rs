@@ -76,6 +76,9 @@ impl CommandContext<'_> {
         self.false_cause |= may.is_err() && matches!(author.owner, KeyOwner::Node { .. });
         may?;
         precondition::check(self.state, statement.precondition, &statement.command)?;
+        self.state.check_budget(&author.owner, &statement.command)?;
+
+        let access = self.state.access();
         let accepted = self.run(&statement.command)?;
         self.note_life();
         self.settle_data_copies();
@@ -84,6 +87,8 @@ impl CommandContext<'_> {
         self.settle_last_places();
         self.settle_incidents();
         self.settle_meters();
+        self.settle_bundles();
+        self.note_shares(access);
         Ok(accepted)
     }
 
@@ -234,6 +239,7 @@ impl CommandContext<'_> {
                 self.reseal_secret(site, workload, name, *revision, recipients)
             }
             C::DeleteSecret { workload, name } => self.delete_secret(workload, name),
+            C::UploadBundle(part) => self.upload_bundle(part),
             C::Failover { workload, to, accept_loss } => {
                 self.failover(workload, to.as_ref(), *accept_loss)
             }

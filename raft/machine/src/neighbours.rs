@@ -7,7 +7,7 @@ use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
 use verbund_identity::sha256;
 use verbund_model::neighbours::{hosts, namespace_keys};
-use verbund_model::resource::{Cluster, Workload};
+use verbund_model::resource::{Bundle, Cluster, Workload};
 use verbund_model::{ClusterName, Hash, KeyId, OrgName, Refusal, SecretName, WorkloadName, phrase};
 
 use crate::command_context::{conflict, within};
@@ -21,7 +21,8 @@ use crate::table::Row;
 /// this function. It must depend on nothing but the workload.
 #[must_use]
 pub fn claimed_hosts(workload: &Workload) -> BTreeSet<String> {
-    let mut claimed = hosts(&workload.spec.manifests);
+    let manifests = &workload.spec.manifests;
+    let mut claimed = Bundle::of(manifests).map_or_else(|| hosts(manifests), |bundle| bundle.hosts);
     claimed.extend(workload.spec.names.iter().map(|name| name.host.to_string()));
     claimed
 }

@@ -8,7 +8,7 @@ use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
-use crate::command::{AwayPeriod, BeforeChange, LastPlaces, QuietUntil};
+use crate::command::{AwayPeriod, BeforeChange, LastPlaces, Part, QuietUntil, Upload};
 use crate::coordinators::{Loss, Proof};
 use crate::format::RULES;
 use crate::index::Index;
@@ -197,6 +197,8 @@ verbund_model::kinds!(tables! {
     established: Established,
     stalls: Stall,
     quiet_agents: QuietUntil,
+    uploads: Upload,
+    parts: Part,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -217,9 +219,23 @@ impl Tables {
     pub(crate) fn index(&self) -> Index {
         let has_rules = self.single.get(&()).is_some_and(|single| single.format >= RULES);
         let mut index = Index { has_rules, ..Index::default() };
+        for (name, held) in self.organisations.iter() {
+            index.usages.note_parent(name, held.value.parent.as_ref());
+        }
         self.enter_resources(&mut index);
+
+        for (_, owner) in self.last_owners.iter().filter(|(name, _)| !self.workloads.contains(name))
+        {
+            index.usages.count_name(&owner.0, true);
+        }
         for (workload, places) in self.last_places.iter() {
             index.put_last_places(workload, places);
+        }
+        for ((organisation, ..), part) in self.parts.iter() {
+            index.usages.count_bytes(organisation, part.bytes(), true);
+        }
+        for (at, upload) in self.uploads.iter() {
+            index.upload(at, upload.until, true);
         }
         for ((key, number), session) in self.sessions.iter() {
             index.session_ends.insert((session.until, session.id), (*key, *number));

@@ -9,6 +9,7 @@ mod agent_report;
 mod amounts;
 mod authority;
 mod away;
+mod bundle;
 mod catalogue;
 mod change;
 mod cluster;
@@ -55,6 +56,7 @@ pub use agent_report::{ObservationUpdate, StoredReport};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
 pub use away::NodeAbsence;
+pub use bundle::{Bundle, BundlePart};
 pub use catalogue::{CatalogueEntry, Policy};
 pub use change::{ChangeKind, ChangeTicket, Coverage};
 pub use cluster::{
@@ -100,7 +102,7 @@ pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Repl
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};
-pub use settings::Access;
+pub use settings::{Access, BadSetting, Budget, Settings};
 pub use sign_in::SignIn;
 pub use site::{Der, Node, NodeStanding, Site};
 pub use stored_data::{StoredData, StoredObject, Usage};

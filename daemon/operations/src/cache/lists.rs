@@ -9,6 +9,8 @@ use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole, Wo
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{KeyId, OrgName};
 
+use crate::workloads::bundle;
+
 /// The type as which resources of a kind are read and shared.
 pub trait Typed: DeserializeOwned + Send + Sync + 'static {}
 
@@ -80,6 +82,11 @@ pub trait Lists {
         None
     }
 
+    /// Returns true if the lists that were read have only the reader's share.
+    fn is_part(&self) -> bool {
+        false
+    }
+
     /// Returns the reader's key, if it is known without asking for a passphrase.
     fn own_key(&self) -> Option<KeyId> {
         None
@@ -112,7 +119,8 @@ impl Lists for Client {
 
     async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
         let read = self.get_stale(Kind::Workload, name).await?;
-        read.map(|one| from_resource(&one).map(Arc::new)).transpose()
+        let Some(stored) = read.as_ref().map(from_resource).transpose()? else { return Ok(None) };
+        Ok(Some(Arc::new(bundle::open_if_possible(self, stored).await)))
     }
 
     async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Arc<Resource>>, Failure> {
@@ -122,6 +130,10 @@ impl Lists for Client {
     async fn own_organisation(&self) -> Option<OrgName> {
         let key = self.get_stale(Kind::Key, &self.known_key()?.to_string()).await.ok()??;
         organisation_of(&key)
+    }
+
+    fn is_part(&self) -> bool {
+        self.sees_part()
     }
 
     fn own_key(&self) -> Option<KeyId> {

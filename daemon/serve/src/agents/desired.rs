@@ -17,6 +17,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{Document, WorkloadName};
 
+use super::bundles::Bundles;
 use super::hosts::HostCheck;
 use super::opened::Opened;
 use super::secrets::SecretOpener;
@@ -28,6 +29,7 @@ pub struct Copies {
     secrets: Opened,
     sealed_manifests: Opened,
     copied: Opened,
+    bundles: Bundles,
     hosts: HostCheck,
     /// The keys that the cluster allowed on namespaces, and the log format at that time.
     namespace_keys: (BTreeSet<String>, u32),
@@ -57,8 +59,11 @@ impl Copies {
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
-            let opened = self.sealed_manifests.open(state, &name, sealed_manifests, opening);
-            let copy = DesiredCopy {
+            // No agent gets the key of a bundle.
+            let mut sealed = sealed_manifests.clone();
+            sealed.retain(|secret| Some(secret) != workload.value.spec.bundle());
+            let opened = self.sealed_manifests.open(state, &name, &sealed, opening);
+            let mut copy = DesiredCopy {
                 database: database(state, &workload.value),
                 data: self.data(state, cluster, &workload.value, opening),
                 secrets: self.secrets.open(state, &name, secrets, opening),
@@ -68,9 +73,19 @@ impl Copies {
                 excluded: excluded.clone(),
                 ..wanted(&workload, &copy)
             };
-            let manifests = || allowed_manifests(state, cluster, &name, manifests);
+
+            let bundled = self.bundles.open(state, &workload, opening).map(|(manifests, entry)| {
+                let all = copy.sealed_manifests.iter().cloned().chain([entry]);
+                copy.sealed_manifests = all.collect();
+                manifests
+            });
+            let manifests = || {
+                allowed_manifests(state, cluster, &name, bundled.as_deref().unwrap_or(manifests))
+            };
             workloads.insert(name.clone(), self.keep(&name, workload.version, copy, manifests));
         }
+
+        self.bundles.keep(&workloads);
 
         // The agent must also report that data is gone which somebody else has deleted.
         let names = known.iter().cloned().chain(state.stored_at(&cluster.name));

@@ -26,6 +26,7 @@ impl CommandContext<'_> {
     ) -> Decision {
         let name = &workload.name.clone();
         self.state.check_applied(&workload)?;
+        self.state.check_uploaded(&workload)?;
         let old = self.state.find::<Workload>(name);
         if let Some(old) = old.filter(|old| old.value == workload) {
             return Ok(Accepted::Unchanged { version: old.version });
@@ -67,9 +68,11 @@ impl CommandContext<'_> {
         if new_database {
             self.delete_replication(name);
         }
+        self.finish_upload(&workload);
         self.apply_data_copy(&workload);
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
 
+        self.state.reuse_name(name);
         self.put(workload);
         self.put_ticket(ticket);
         if plan.changed {
@@ -133,6 +136,7 @@ impl CommandContext<'_> {
         for site in self.state.index.vetoes.of(name) {
             self.delete::<LicenceVeto>(&(site, name.clone()));
         }
+        self.delete_bundles(name, &[]);
         self.forget_secrets_without_data(name);
         self.delete_incidents(name);
         for change in self.state.index.changes.of(name) {
@@ -142,6 +146,7 @@ impl CommandContext<'_> {
         self.state.tables.established.take(name);
         self.delete::<Workload>(name);
         if self.state.format() >= LAST_OWNERS {
+            self.state.index.usages.count_name(&owner.0, true);
             self.state.tables.last_owners.put(name.clone(), owner);
         }
         self.close_orphaned_order(name);
@@ -162,7 +167,7 @@ impl State {
         match self.find::<Workload>(&workload.name) {
             Some(old) if old.value.organisation != workload.organisation => {
                 let owner = &old.value.organisation;
-                return Err(conflict(phrase::workload_of_another(&workload.name, owner)));
+                return Err(conflict(self.foreign_workload(&workload.name, owner)));
             }
             Some(_) => self.check_guard_change(self.living(&workload.name)?, workload)?,
             // Volumes outlive a workload, and the next workload of that name could mount them.
@@ -239,6 +244,7 @@ impl State {
         }
 
         inventory.put_workload(workload);
+        self.uploaded_key(workload).into_iter().for_each(|key| inventory.put_secret(key));
         self.ordered_consent(&workload.name)
             .iter()
             .for_each(|consent| inventory.put_consent(consent));
