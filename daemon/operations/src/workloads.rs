@@ -20,7 +20,7 @@ pub mod hosting;
 pub mod kept;
 pub mod logs;
 pub mod moves;
-mod neighbours;
+pub mod neighbours;
 pub mod outage;
 pub mod placing;
 pub mod plan;

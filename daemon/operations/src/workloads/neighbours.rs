@@ -16,7 +16,7 @@ use verbund_texts::{listed, t};
 use crate::status;
 
 /// Returns the warnings about workloads that are about to be applied.
-pub(super) async fn warnings(
+pub async fn warnings(
     client: &Client,
     mut workloads: Vec<&Workload>,
 ) -> Result<Vec<String>, Failure> {

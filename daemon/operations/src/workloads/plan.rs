@@ -75,10 +75,6 @@ pub async fn plan_one(
 ) -> Result<Planned, Failure> {
     let ready = ready(client, described, secrets).await?;
     ready.notes(secrets.plain_secrets).iter().for_each(|note| tell(note));
-    super::neighbours::warnings(client, vec![&ready.workload])
-        .await?
-        .iter()
-        .for_each(|note| tell(note));
 
     let before = placing::placement(client, &ready.workload.name).await?;
     let dry = client.plan(&ready.planned()).await?.value;

@@ -19,7 +19,7 @@ use verbund_model::view::Kind;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::plan::{Changed, Planned, lines, plan_one};
 use verbund_operations::workloads::secret::lacking;
-use verbund_operations::workloads::{placing, prune};
+use verbund_operations::workloads::{neighbours, placing, prune};
 use verbund_texts::t;
 use verbund_view::placements::difference;
 use verbund_view::{Paint, Tone, clean_line, rules};
@@ -61,6 +61,9 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
             .await?;
     let secrets = plan.secrets.how(&requested)?;
     let client = app.client()?;
+
+    let workloads = requested.workloads().map(|one| &one.workload).collect();
+    neighbours::warnings(&client, workloads).await?.iter().for_each(|note| say(note));
 
     let each = requested.workloads().map(async |workload| {
         let mut notes = Vec::new();
