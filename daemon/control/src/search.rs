@@ -1,12 +1,12 @@
 //! Searches for due workloads, with a limited number of plans at a time.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use verbund_machine::State;
+use verbund_machine::{RESEALING_TIME, State};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Millis;
 
@@ -43,6 +43,8 @@ pub struct Search {
     concerned: BTreeSet<WorkloadName>,
     /// True if the last step left changed workloads unchecked.
     behind: bool,
+    /// Since when each due workload has waited for its site's resealing.
+    waiting: BTreeMap<WorkloadName, Millis>,
     /// The last workload checked of each kind.
     concerned_to: Option<WorkloadName>,
     restless_to: Option<WorkloadName>,
@@ -74,7 +76,16 @@ impl Search {
         for name in concerned.iter().filter(|name| !due.contains(*name) && !left.contains(name)) {
             self.concerned.remove(name);
         }
-        due.into_iter().filter(|name| !state.awaits_resealing(name, now)).collect()
+
+        self.waiting.retain(|name, _| due.contains(name) || !names.contains(name));
+        due.into_iter().filter(|name| !self.waits(state, name, now)).collect()
+    }
+
+    /// Returns true if a due workload waits for its site's resealing. The site cannot prolong that
+    /// wait, or it could keep a copy that must leave.
+    fn waits(&mut self, state: &State, name: &WorkloadName, now: Millis) -> bool {
+        state.awaits_resealing(name, now)
+            && now < self.waiting.entry(name.clone()).or_insert(now).saturating_add(RESEALING_TIME)
     }
 
     /// Adjusts the number of changed workloads in the next step to the duration of the last one. A

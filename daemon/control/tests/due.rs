@@ -32,10 +32,10 @@ use verbund_identity::Directive;
 use verbund_machine::State;
 use verbund_model::resource::{
     Cause, Consent, CoordinatorSet, Der, DirectiveSignature, DistanceClass, Evidence, EvidenceKind,
-    EvidenceSubject, FailoverAuthority, LicenceVeto, Millis, Mode, SignedDirective, SignedFinding,
-    Standby, UserRole, VoterFinding,
+    EvidenceSubject, FailoverAuthority, LicenceVeto, Millis, Mode, Recipient, Sealed,
+    SignedDirective, SignedFinding, Standby, UserRole, VoterFinding,
 };
-use verbund_model::{Command, Outcome, WorkloadName};
+use verbund_model::{Command, Outcome, SiteName, WorkloadName};
 
 /// A node that leads, with the state of a whole federation.
 struct Node(Mutex<Scenario>);
@@ -64,7 +64,7 @@ impl Port for Node {
         LocalObservations { asked, ..LocalObservations::default() }
     }
 
-    fn silence_of(&self, _: &verbund_model::SiteName) -> Option<u64> {
+    fn silence_of(&self, _: &SiteName) -> Option<u64> {
         None
     }
 
@@ -461,6 +461,29 @@ fn search_reaches_every_workload_within_its_budget() {
     let mut other = Search::new(SMALL);
     let by_other: BTreeSet<_> = (0..10).flat_map(|_| other.look(&state, now)).collect();
     assert_eq!(by_other, names);
+}
+
+#[test]
+fn site_cannot_prolong_the_wait_for_its_resealing() {
+    let (mut scenario, mut search) = (Scenario::new(), Search::default());
+    let (ada, workload) = (scenario.ada(), vetoed(&mut scenario, 1).pop_first().unwrap());
+    let (federation, site) = (&mut scenario.federation, name::<SiteName>("nord"));
+
+    let key = federation.state.site(&site).unwrap().value.sealing_key.clone();
+    let recipients = [(site.clone(), Recipient { key, sealed: Der(vec![7; 161]) })].into();
+    let (keys, ciphertext) = (["password".to_owned()].into(), Der(vec![6; 284]));
+    let sealed = Sealed { revision: 1, keys, ciphertext, recipients };
+    let (name, same_values, delegated) = (name("db"), false, false);
+    federation.act(&ada, Command::ApplySecret { workload, name, sealed, same_values, delegated });
+
+    let mut found = Vec::new();
+    for _ in 0..3 {
+        let key = federation.ring.p384().key;
+        federation.act(&ada, Command::ReplaceSealingKey { site: site.clone(), key });
+        found.push(search.look(&Arc::new(federation.state.clone()), federation.clock).len());
+        federation.clock += 40_000;
+    }
+    assert_eq!(found, [0, 0, 1]);
 }
 
 /// A new leader treats all workloads as changed, but usually nothing is due.

@@ -92,11 +92,11 @@ pub fn service_level(offer: &Offer, facts: &Facts) -> Table {
         ),
         (t!("offer-promised-availability"), numbers::percent(level.availability)),
         (
-            t!("offer-measured-availability"),
+            of_orders(t!("offer-measured-availability"), facts),
             facts.measured_availability.map_or_else(|| t!("offer-unmeasured"), numbers::percent),
         ),
         (
-            t!("offer-last-drill"),
+            of_orders(t!("offer-last-drill"), facts),
             facts.last_drill.as_deref().map_or_else(|| t!("offer-no-drill"), local_of),
         ),
         (t!("offer-desk"), offer.support.desk.clone()),
@@ -129,7 +129,7 @@ pub fn provider(offer: &Offer, facts: &Facts) -> Table {
         (t!("offer-evidence"), listed(evidence)),
         (t!("offer-references"), listed(&offer.references)),
         (t!("offer-subcontractors"), listed(&offer.subcontractors)),
-        (t!("offer-operators"), listed(&facts.operators)),
+        (of_orders(t!("offer-operators"), facts), listed(&facts.operators)),
     ])
 }
 
@@ -165,6 +165,11 @@ pub fn plans(offer: &Offer) -> Table {
         ]);
     }
     table
+}
+
+/// Returns the label of a fact that is computed from orders.
+fn of_orders(label: String, facts: &Facts) -> String {
+    if facts.own_orders_only { t!("offer-of-own-orders", label = label) } else { label }
 }
 
 #[cfg(test)]

@@ -120,11 +120,11 @@ fn charged(object: &Object) -> Option<&OrgName> {
     })
 }
 
-/// Returns true for the commands that stop, move, delete or revoke. A low disk and a used budget
-/// still let them pass.
+/// Returns true for the commands that stop, move, delete or revoke, and those that they may need
+/// first. A low disk and a used budget still let them pass.
 #[must_use]
 pub const fn is_urgent(command: &Command) -> bool {
-    use Command as C;
+    use {Command as C, OrderStep as S};
     matches!(
         command,
         C::OpenSession {}
@@ -132,6 +132,10 @@ pub const fn is_urgent(command: &Command) -> bool {
             | C::Relocate { .. }
             | C::RelocateWithKeptFiles { .. }
             | C::Failback { .. }
+            | C::ChooseStandby { .. }
+            | C::GiveConsent { .. }
+            | C::ResealSecret { .. }
+            | C::LiftLicenceVeto { .. }
             | C::ConfirmFence { .. }
             | C::CordonCluster { .. }
             | C::SetLicenceVeto { .. }
@@ -145,10 +149,15 @@ pub const fn is_urgent(command: &Command) -> bool {
             | C::DeleteEvidence { .. }
             | C::DeleteFinding { .. }
             | C::Delete { .. }
+            | C::Order { step: S::End {} | S::Terminate { .. } | S::ReleaseData {}, .. }
             | C::DeleteUser { .. }
+            | C::AddUserKey { .. }
             | C::RevokeUserKey { .. }
             | C::UnbindRole { .. }
+            | C::RotateAuthority { .. }
+            | C::ApplyCluster { .. }
             | C::RemoveCluster { .. }
+            | C::AddNode { .. }
             | C::RemoveNode { .. }
             | C::UpdateNode { .. }
             | C::DeclareLost { .. }

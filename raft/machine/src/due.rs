@@ -23,7 +23,7 @@ use crate::plans::dry_ticket;
 use crate::state::State;
 
 /// How long a site has to seal its secrets again after it has replaced its key.
-const RESEALING_TIME: Millis = 60_000;
+pub const RESEALING_TIME: Millis = 60_000;
 
 impl State {
     /// Returns true if replanning the workload at `now` would change anything. Runs the planner.

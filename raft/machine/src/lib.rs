@@ -64,6 +64,7 @@ pub use apply::Applied;
 pub use command::{check_bundled, declare_bundle};
 pub use command::{check_lent_fields, check_lent_stage, is_from_person, offer_digest, offer_of};
 pub use coordinators::DeclaredLost;
+pub use due::RESEALING_TIME;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
 pub use format::{

@@ -171,6 +171,9 @@ impl Leaver {
         loop {
             let left = self.left(client).await?;
             if left == Left::default() {
+                if client.sees_part() && !self.clusters.is_empty() {
+                    tell(&t!("leave-hidden-copies"));
+                }
                 return Ok(true);
             }
 

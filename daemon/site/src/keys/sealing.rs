@@ -39,6 +39,9 @@ pub async fn prepare(
     passphrases: &Passphrases,
     tell: &mut dyn FnMut(&str),
 ) -> Result<Next, Failure> {
+    let mut secrets = all_secrets(client).await?;
+    secrets.retain(|secret| secret.sealed.recipients.contains_key(&site.name));
+
     let (source, keys) =
         (passphrases.of_site_beside_own(local.config.as_ref(), tell), local.keys());
     let unlocking = Unlocking::to_add(source, &keys, custody)?;
@@ -49,8 +52,6 @@ pub async fn prepare(
     let command = Command::ReplaceSealingKey { site: site.name.clone(), key: key.clone() };
     let announcement = Change { about, command, precondition: None };
 
-    let mut secrets: Vec<SealedSecret> = read_all(client, Kind::Secret).await?;
-    secrets.retain(|secret| secret.sealed.recipients.contains_key(&site.name));
     let mut resealing = Vec::new();
     if !secrets.is_empty() && client.has_format(BUNDLES).await? {
         // The key may be replaced because it was lost. The caller then names the secrets that are left.
@@ -62,6 +63,16 @@ pub async fn prepare(
     }
 
     Ok(Next { key, announcement, resealing })
+}
+
+/// Returns the secrets of all organisations. Fails if some may be hidden, because they may need a
+/// former key.
+async fn all_secrets(client: &Client) -> Result<Vec<SealedSecret>, Failure> {
+    let secrets = read_all(client, Kind::Secret).await?;
+    if client.sees_part() {
+        return Err(Failure::new(t!("keys-sealing-hidden")).remedy(t!("access-all-remedy")));
+    }
+    Ok(secrets)
 }
 
 /// Returns the change that seals a secret for the site's next key, if the site can open it.
@@ -127,7 +138,7 @@ impl Left {
                 .get(&site.name)
                 .is_some_and(|recipient| recipient.key != site.sealing_key)
         };
-        let mut secrets: Vec<SealedSecret> = read_all(client, Kind::Secret).await?;
+        let mut secrets = all_secrets(client).await?;
         secrets.retain(|secret| is_left(&secret.sealed));
         let mut findings: Vec<ReportedFinding> = read_all(client, Kind::Finding).await?;
         findings.retain(|finding| finding.sealed.as_ref().is_some_and(is_left));

@@ -12,6 +12,7 @@ found-access-differs = --need-to-know widerspricht „verbund.de/access“ in de
 
 access-hidden = Dieser Verbund zeigt jedem Schlüssel nur seinen Anteil; es kann also weitere geben.
 access-none-in-share = { $what } gibt es nicht in dem Anteil, den dieser Schlüssel sieht
+access-all-remedy = Den Kontext eines Plattformbetreibers dieses Standorts verwenden.
 access-needs-format = die Einstellungen „verbund.de/…“ gelten erst ab Log-Format { $format }
 access-opens = Warnung: Das beendet Need-to-know, jeder Schlüssel liest dann wieder alles. Damit es bleibt, muss die Richtlinie federation „verbund.de/access: need-to-know“ behalten.
 access-restricts = Das schaltet Need-to-know ein. Diese Benutzer sehen dann nur noch den Anteil ihrer Organisation und verlieren Prüfprotokoll und Sicherungen:

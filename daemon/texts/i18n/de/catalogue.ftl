@@ -62,6 +62,7 @@ offer-promised-availability = Zugesagte Verfügbarkeit
 offer-measured-availability = Gemessene Verfügbarkeit
 offer-unmeasured = nicht gemessen
 offer-last-drill = Wiederherstellung zuletzt erprobt
+offer-of-own-orders = { $label } (Ihre Bestellungen)
 offer-no-drill = noch nie
 offer-desk = Service Desk
 offer-changes = Änderungsanträge

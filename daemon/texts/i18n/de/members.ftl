@@ -78,6 +78,7 @@ leave-workloads = die Organisation betreibt noch Fachverfahren im Verbund: { $wo
 leave-workloads-remedy = Die Fachverfahren zuerst löschen (verbund delete workload NAME) oder von einer anderen Organisation anlegen lassen.
 leave-question = Den Austritt beginnen: { $who }?
 leave-waits-copies = Warten, bis diese Fachverfahren umgezogen sind: { $workloads }. Findet eines keinen anderen Cluster, zeigt „verbund why NAME“ den Grund.
+leave-hidden-copies = Dieser Schlüssel sieht die Fachverfahren anderer Organisationen nicht und kann darum nicht auf sie warten. Wird der letzte Schritt abgelehnt, den Befehl später wiederholen, oder vorher die Rolle auditor annehmen.
 leave-waits-votes = Warten, bis andere Knoten anstelle von { $nodes } stimmen.
 leave-later = Neue Fachverfahren kommen nicht mehr dorthin, und die übrigen ziehen weiter um. Zum Fortsetzen: { $command }
 leave-exported = { $file } enthält, was der Verbund darüber gespeichert hatte ({ $count } Ressourcen). Das signierte Prüfprotokoll exportiert: verbund audit export

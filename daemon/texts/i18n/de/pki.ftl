@@ -90,6 +90,7 @@ confirm-forget-sealing = Die alten Versiegelungsschlüssel des Standorts { $site
 about-rotate-sealing = den Versiegelungsschlüssel des Standorts { $site } ersetzen
 keys-sealing-needed = der alte Versiegelungsschlüssel wird noch gebraucht für diese Geheimnisse: { $secrets }; und für diese Befunde: { $findings }
 keys-sealing-needed-remedy = Zuerst die Eigentümer ihre Geheimnisse neu versiegeln lassen (verbund secret reseal). Hat ein Eigentümer es erlaubt, geht es auch hier (--data-dir). Die Standorte, um die es in den Befunden geht, löschen diese und melden neu, was nicht behoben ist.
+keys-sealing-hidden = dieser Schlüssel sieht die Geheimnisse anderer Organisationen nicht, die den alten Versiegelungsschlüssel noch brauchen können
 keys-sealing-forgotten = Hier gelöschte alte Versiegelungsschlüssel: { $count }.
 keys-sealing-in-token = Diese Schlüssel sind noch in einem Token. Dort löschen: { $keys }
 keys-sealing-done = Für den alten Schlüssel ist nichts mehr versiegelt. Löschen mit: verbund keys rotate sealing --forget

@@ -12,6 +12,7 @@ found-access-differs = --need-to-know contradicts "verbund.de/access" in the pol
 
 access-hidden = This federation shows each key only its share, so others may exist.
 access-none-in-share = there is no { $what } in the share that this key sees
+access-all-remedy = Use the context of a Plattformbetreiber of this site.
 access-needs-format = the settings "verbund.de/…" count only from log format { $format } on
 access-opens = warning: this ends need-to-know, so every key reads everything again. To keep it, the policy federation must keep "verbund.de/access: need-to-know".
 access-restricts = This switches need-to-know on. These users will see only the share of their organisation, and lose the audit log and backups:

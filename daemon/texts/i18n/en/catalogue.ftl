@@ -62,6 +62,7 @@ offer-promised-availability = Promised availability
 offer-measured-availability = Measured availability
 offer-unmeasured = not measured
 offer-last-drill = Last restore drill
+offer-of-own-orders = { $label } (your orders)
 offer-no-drill = none yet
 offer-desk = Service desk
 offer-changes = Change requests

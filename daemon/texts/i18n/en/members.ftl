@@ -78,6 +78,7 @@ leave-workloads = the organisation still runs workloads in the federation: { $wo
 leave-workloads-remedy = Delete them first (verbund delete workload NAME), or have another organisation apply them.
 leave-question = Let { $who } leave the federation?
 leave-waits-copies = Waiting for these workloads to move: { $workloads }. If one of them finds no other cluster, "verbund why NAME" shows the reason.
+leave-hidden-copies = This key does not see the workloads of other organisations, so it cannot wait for them. If the last step is refused, repeat the command later, or take the role auditor first.
 leave-waits-votes = Waiting until other nodes vote instead of { $nodes }.
 leave-later = No new workloads come there, and the remaining ones continue to move away. To continue: { $command }
 leave-exported = { $file } contains what the federation had stored about it ({ $count } resources). To export the signed audit log: verbund audit export

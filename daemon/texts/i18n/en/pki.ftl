@@ -90,6 +90,7 @@ confirm-forget-sealing = Delete the old sealing keys of the site { $site }? What
 about-rotate-sealing = replacing the sealing key of the site { $site }
 keys-sealing-needed = the old sealing key is still needed for these secrets: { $secrets }; and for these findings: { $findings }
 keys-sealing-needed-remedy = First have the owners seal their secrets again (verbund secret reseal). If an owner allows it, you can do it here (--data-dir). The sites that the findings are about delete them, and report those again that are not fixed.
+keys-sealing-hidden = this key does not see the secrets of other organisations, which may need the old sealing key
 keys-sealing-forgotten = Old sealing keys deleted here: { $count }.
 keys-sealing-in-token = These keys are still in a token. Delete them there: { $keys }
 keys-sealing-done = Nothing is sealed for the old key any more. To delete it, run: verbund keys rotate sealing --forget

@@ -361,6 +361,23 @@ fn refusal_names_no_other_owner() {
 }
 
 #[test]
+fn workload_with_the_name_of_an_order_does_not_reveal_its_parties() {
+    let (mut market, [.., other]) = parties(Market::new());
+    let (customer, placing) = (market.customer.clone(), market::order(market.placing("s", &[])));
+    let federation = &mut market.scenario.federation;
+    federation.act(&customer, placing);
+
+    let wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
+    let names_customer = |federation: &mut Federation| {
+        let command = market::workload("other", None, wanted.clone());
+        federation.refused(&other, command).to_string().contains("kost")
+    };
+    assert!(!names_customer(federation));
+    set_settings(federation, &json!({}));
+    assert!(names_customer(federation));
+}
+
+#[test]
 fn deleted_user_leaves_no_id_in_the_state() {
     for is_restricted in [false, true] {
         let mut market = Market::new();

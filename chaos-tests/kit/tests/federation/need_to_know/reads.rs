@@ -159,6 +159,11 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
     )?;
     expect(federation, "justiz", "get workloads", 0, WORKLOAD)?;
 
+    let data = federation.sites[0].data_dir();
+    let forget = format!("keys rotate sealing --forget --data-dir {} --yes", data.display());
+    expect(federation, "stadt", &forget, 1, "does not see the secrets")?;
+    expect(federation, "stadt", "describe catalogue postgresql", 0, "availability (your orders)")?;
+
     expect(federation, "stadt", "backup create --out stadt.backup", 1, "auditor")?;
     expect(federation, "s1", "backup create --out s1.backup", 0, "")?;
     let log = std::fs::read_to_string(federation.sites[0].log())?;

@@ -56,6 +56,10 @@ pub struct Facts {
     /// Time of the last restore drill of any order. `null` if there was none.
     #[schemars(extend("format" = "date-time"))]
     pub last_drill: Option<String>,
+    /// True if the last three fields count only the reader's orders, because others are hidden.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(default)]
+    pub own_orders_only: bool,
 }
 
 /// The organisation that offers a service.
@@ -104,6 +108,9 @@ pub struct FactSources {
     evidence: Vec<ValidEvidence>,
     versions: Vec<Arc<CatalogueVersion>>,
     usage: Arc<BTreeMap<CatalogueName, Usage>>,
+    /// True if the reader sees only the orders of its organisation.
+    is_part: bool,
+    reader: Option<OrgName>,
 }
 
 impl FactSources {
@@ -134,7 +141,10 @@ impl FactSources {
             )
             .await?;
 
+        let is_part = lists.is_part();
         Ok(Self {
+            reader: if is_part { lists.own_organisation().await } else { None },
+            is_part,
             organisations: lists.all_typed(Kind::Organisation).await?,
             contacts: lists.all_typed(Kind::Contact).await?,
             evidence: valid_evidence(lists, &places).await?,
@@ -192,6 +202,7 @@ impl FactSources {
             measured_availability: usage
                 .and_then(|usage| availability(usage.measured, usage.downtime)),
             last_drill: usage.and_then(|usage| usage.drill).map(utc),
+            own_orders_only: self.is_part && self.reader.as_ref() != Some(&entry.provider),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use verbund_model::catalogue::{Offer, Order, OrderName, OrderState};
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Consent, Workload};
+use verbund_model::resource::{Access, Consent, Workload};
 use verbund_model::{CatalogueName, OrgName, Refusal, WorkloadName};
 
 use crate::command_context::{CommandContext, conflict, invalid};
@@ -22,6 +22,9 @@ impl State {
         let name = &workload.name;
         self.check_shared(workload)?;
         let Some(order) = self.open_order(name) else { return Ok(()) };
+        if workload.organisation != order.provider && self.access() == Access::NeedToKnow {
+            return Err(conflict(phrase::name_of_another(name)));
+        }
         if workload.organisation != order.provider
             || workload.customer.as_ref() != Some(&order.customer)
         {

@@ -14,7 +14,7 @@ use verbund_identity::Statement;
 use verbund_machine::State;
 use verbund_machine::budgets::{Payer, is_urgent};
 use verbund_model::resource::Millis;
-use verbund_model::{ClusterName, OrgName, UserId};
+use verbund_model::{ClusterName, Command, OrgName, UserId};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const MIB: u64 = 1 << 20;
@@ -26,7 +26,8 @@ const ORGANISATION_RESERVE: u64 = 16 * MIB;
 const USER_RESERVE: u64 = 2 * MIB;
 /// The least daily budget of an agent.
 const AGENT_BUDGET: u64 = 256 * MIB;
-/// The daily reserve of an agent.
+/// The daily reserve of an agent for its reports. It has as much again for fencing, because tenants
+/// can cause any number of reports.
 const AGENT_RESERVE: u64 = 32 * MIB;
 /// How often unused accounts are dropped.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
@@ -37,7 +38,7 @@ enum Account {
     Reserve { top: OrgName, is_of_top: bool },
     UserReserve(OrgName, Option<UserId>),
     AgentBudget(ClusterName),
-    AgentReserve(ClusterName),
+    AgentReserve { cluster: ClusterName, is_for_fencing: bool },
 }
 
 /// An envelope that is to be written.
@@ -45,6 +46,8 @@ pub(super) struct Demand {
     pub(super) payer: Payer,
     bytes: u64,
     is_urgent: bool,
+    /// True for the commands with which an agent gets its lease and confirms stops.
+    is_for_fencing: bool,
     /// The daily budget of a member. `None` if the federation has no budgets.
     pub(super) daily_bytes: Option<u64>,
 }
@@ -62,7 +65,11 @@ impl Demand {
         };
         let is_urgent = is_wanted && state.authorise(key, command, now).is_ok();
         let daily_bytes = state.budget(payer.top()).map(|budget| budget.daily_bytes);
-        Some(Self { payer, bytes, is_urgent, daily_bytes })
+        let is_for_fencing = matches!(
+            command,
+            Command::OpenSession {} | Command::RegisterStart { .. } | Command::Receipt { .. }
+        );
+        Some(Self { payer, bytes, is_urgent, is_for_fencing, daily_bytes })
     }
 }
 
@@ -109,7 +116,7 @@ impl Allowances {
         if within_budget.is_some() || !demand.is_urgent {
             return within_budget;
         }
-        self.take(reserve(&demand.payer), demand.bytes, now)
+        self.take(reserve(demand), demand.bytes, now)
     }
 
     /// Takes back the charge for an envelope that was not written.
@@ -154,15 +161,16 @@ fn budget(payer: &Payer, daily_bytes: u64) -> Vec<(Account, u64)> {
     }]
 }
 
-fn reserve(payer: &Payer) -> Vec<(Account, u64)> {
-    match payer {
+fn reserve(demand: &Demand) -> Vec<(Account, u64)> {
+    match &demand.payer {
         Payer::Member { organisation, top, user } => {
             let shared = Account::Reserve { top: top.clone(), is_of_top: organisation == top };
             let own = Account::UserReserve(organisation.clone(), user.clone());
             vec![(shared, ORGANISATION_RESERVE), (own, USER_RESERVE)]
         }
         Payer::Agent { cluster, .. } => {
-            vec![(Account::AgentReserve(cluster.clone()), AGENT_RESERVE)]
+            let (cluster, is_for_fencing) = (cluster.clone(), demand.is_for_fencing);
+            vec![(Account::AgentReserve { cluster, is_for_fencing }, AGENT_RESERVE)]
         }
     }
 }
@@ -175,7 +183,7 @@ mod tests {
         let top = organisation.split('-').next().unwrap().parse().unwrap();
         let (organisation, user) = (organisation.parse().unwrap(), user.parse().ok());
         let payer = Payer::Member { organisation, top, user };
-        Demand { payer, bytes, is_urgent, daily_bytes: Some(24 * MIB) }
+        Demand { payer, bytes, is_urgent, is_for_fencing: false, daily_bytes: Some(24 * MIB) }
     }
 
     /// Returns how many of these envelopes pass in a row.
@@ -230,6 +238,16 @@ mod tests {
         assert_eq!(passing(&mut all, &open(false), false, now), 1_000);
         assert_eq!(passing(&mut all, &open(false), true, now), 0);
         assert_eq!(passing(&mut all, &open(true), true, now), 2);
+    }
+
+    #[test]
+    fn reports_leave_the_reserve_for_fencing() {
+        let (mut all, now) = (Allowances::default(), Instant::now());
+        let payer = Payer::Agent { cluster: "c".parse().unwrap(), top: "land".parse().unwrap() };
+        let report = Demand { payer, ..demand("land", "u", MIB, true) };
+
+        assert_eq!(passing(&mut all, &report, true, now), 32);
+        assert_eq!(passing(&mut all, &Demand { is_for_fencing: true, ..report }, true, now), 32);
     }
 
     #[test]
