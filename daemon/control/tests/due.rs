@@ -470,7 +470,7 @@ fn site_cannot_prolong_the_wait_for_its_resealing() {
     let (federation, site) = (&mut scenario.federation, name::<SiteName>("nord"));
 
     let key = federation.state.site(&site).unwrap().value.sealing_key.clone();
-    let recipients = [(site.clone(), Recipient { key, sealed: Der(vec![7; 161]) })].into();
+    let recipients = [(site.clone(), Recipient { key, sealed: Der(vec![5; 145]) })].into();
     let (keys, ciphertext) = (["password".to_owned()].into(), Der(vec![6; 284]));
     let sealed = Sealed { revision: 1, keys, ciphertext, recipients };
     let (name, same_values, delegated) = (name("db"), false, false);
