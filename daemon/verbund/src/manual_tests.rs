@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use serde_json::{Value, json};
+use verbund_model::Document;
+use verbund_model::resource::Settings;
 use verbund_node::Alarm;
 use verbund_operations::documents::document::{Access, Origin, manifests};
 use verbund_operations::documents::yaml;
@@ -259,6 +261,11 @@ fn documents() -> Vec<(PathBuf, String)> {
 fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
     if text.starts_with("# prometheus.yml") {
         return Ok(None);
+    }
+    if text.starts_with("# federation.yaml") {
+        let policy = Document::from_value(&yaml::documents(text)?[0]).ok_or("not a document")?;
+        let (_, bad) = Settings::read(&policy);
+        return if bad.is_empty() { Ok(Some("policy")) } else { Err(format!("{bad:?}")) };
     }
     if !text.contains("apiVersion:") {
         let file = tempfile::NamedTempFile::new().unwrap();

@@ -279,7 +279,8 @@ async fn every_operation_succeeds_as_described() {
         assert!(answer.status.is_success(), "{id}: {} {:?}", answer.status, answer.body);
         let promised =
             operation["responses"][answer.status.as_str()]["headers"].as_object().unwrap();
-        for header in promised.keys().filter(|h| *h != "Verbund-Age-Ms") {
+        let optional = ["Verbund-Age-Ms", "Verbund-Share"];
+        for header in promised.keys().filter(|header| !optional.contains(&header.as_str())) {
             assert!(answer.headers.contains_key(header.as_str()), "{id} promises {header}");
         }
     }

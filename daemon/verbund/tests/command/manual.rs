@@ -113,6 +113,11 @@ impl Reader {
         let (path, documents) = (self.path(&example.file), example.documents());
 
         match (example.file.as_str(), documents[0]["apiVersion"].as_str()) {
+            ("hosting.yaml", _) => self.try_hosting(&path),
+            ("federation.yaml", None) => {
+                let propose = format!("federation set-policy federation -f {}", path.display());
+                self.federation.scene.run("one", &propose).expect(0);
+            }
             (file, Some("verbund.de/v1")) => self.apply(file),
             (file, Some(_)) => self.apply_manifests(file, &documents),
             ("verbund.yaml", None) => {
@@ -181,6 +186,13 @@ impl Reader {
                 assert!(has_objects(&self.federation), "{user} lacks objects of {file}");
             }
         }
+    }
+
+    /// Deletes it again, because it stops a workload of another page.
+    fn try_hosting(&self, path: &Path) {
+        let scene = &self.federation.scene;
+        scene.run("anna", &format!("apply -f {} --yes", path.display())).expect(0);
+        scene.run("anna", "delete hosting nord --yes").expect(0);
     }
 
     fn deliver(&mut self, delivery: &Path) {

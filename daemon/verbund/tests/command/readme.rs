@@ -172,5 +172,5 @@ fn readme_and_first_example_lead_to_a_running_workload() {
     let said = newcomer.cli.call(&["get", "sites", "-o", "name"]).expect(0);
     assert_eq!(said.out.lines().count(), 3, "{}", said.all());
     let runs = |said: &Said| said.out.contains("nord-1");
-    newcomer.cli.until(&["--context", "sued", "get", "placements"], runs);
+    newcomer.cli.until(&["get", "placements"], runs);
 }

@@ -60,7 +60,7 @@ fn all_causes_are_reported_at_once() {
     let mut manifests: Vec<Value> = (0..25).map(pod).collect();
     manifests[0]["spec"]["containers"][0]["image"] = json!("a:${TAG}");
     manifests[1]["metadata"]["annotations"] = json!({ "verbund.de/prune": "never" });
-    manifests.push(object(&format!("{}data: {{a: {}}}", map("large"), "x".repeat(2 << 20))));
+    manifests.push(object(&format!("{}data: {{a: {}}}", map("large"), "x".repeat(9 << 20))));
 
     let fields = json!({
         "manifests": manifests, "manifestFiles": ["a.yaml"], "data": { "volumes": ["akten"] },
