@@ -466,17 +466,16 @@ fn search_reaches_every_workload_within_its_budget() {
 #[test]
 fn site_cannot_prolong_the_wait_for_its_resealing() {
     let (mut scenario, mut search) = (Scenario::new(), Search::default());
-    let (ada, workload) = (scenario.ada(), at_nord(&mut scenario, 1).pop_first().unwrap());
+    scenario.federation.switch_all_on();
+    let (ada, workload) = (scenario.ada(), vetoed(&mut scenario, 1).pop_first().unwrap());
     let (federation, site) = (&mut scenario.federation, name::<SiteName>("nord"));
 
     let key = federation.state.site(&site).unwrap().value.sealing_key.clone();
     let recipients = [(site.clone(), Recipient { key, sealed: Der(vec![5; 145]) })].into();
     let (keys, ciphertext) = (["password".to_owned()].into(), Der(vec![6; 284]));
     let sealed = Sealed { revision: 1, keys, ciphertext, recipients };
-    let veto = LicenceVeto { site: site.clone(), workload: workload.clone(), reason: "x".into() };
     let (name, same_values, delegated) = (name("db"), false, false);
     federation.act(&ada, Command::ApplySecret { workload, name, sealed, same_values, delegated });
-    federation.act(&ada, Command::SetLicenceVeto { veto });
 
     let mut found = Vec::new();
     for _ in 0..3 {
