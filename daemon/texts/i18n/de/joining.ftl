@@ -135,8 +135,8 @@ join-ask = Die Einladung einfügen oder den Namen ihrer Datei eingeben:
 join-ask-later = Ist die Einladung noch nicht da, diesen Befehl später mit ihrer Datei ausführen: { $command }
 next-administrator =
     { "  " }{ $organisation } einen zweiten Administrator geben, falls der eigene Schlüssel verloren geht. Diese Person erzeugt einen Schlüssel (verbund keys new --out NAME.key) und schickt NAME.key.pub. Dann ausführen:
-    { "       " }verbund --context { $context } create user NAME --org { $organisation } --key NAME.key.pub
-    { "       " }verbund --context { $context } create role NAME administrator --org { $organisation }
+    { "       " }verbund --context { $context } create user --org { $organisation } --key NAME.key.pub
+    { "       " }verbund --context { $context } create role KENNUNG administrator --org { $organisation }
 join-not-waited = Um die Antwort später abzuholen, denselben Befehl wiederholen.
 
 page-admission = Aufnahme von { $site }

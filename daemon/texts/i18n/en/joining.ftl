@@ -135,8 +135,8 @@ join-ask = Paste the invitation, or type the name of its file:
 join-ask-later = If you do not have the invitation yet, run this command later with the invitation's file: { $command }
 next-administrator =
     { "  " }Give { $organisation } a second administrator, in case your key is lost. That person creates a key (verbund keys new --out NAME.key) and sends you NAME.key.pub. Then run:
-    { "       " }verbund --context { $context } create user NAME --org { $organisation } --key NAME.key.pub
-    { "       " }verbund --context { $context } create role NAME administrator --org { $organisation }
+    { "       " }verbund --context { $context } create user --org { $organisation } --key NAME.key.pub
+    { "       " }verbund --context { $context } create role ID administrator --org { $organisation }
 join-not-waited = To fetch the answer later, run the same command again.
 
 page-admission = Admission of { $site }

@@ -60,7 +60,7 @@ async fn no_route_shows_the_names_of_another_organisation() -> Result<()> {
     for part in ["/v1/workloads", "token", "watch", "/v1/status", "audit list", "events", "page"] {
         ensure!(open.keys().any(|what| what.contains(part)), "{part}: {:?}", open.keys());
     }
-    expect(&federation, "stadt", "status", 0, "open: every key reads everything")?;
+    expect(&federation, "stadt", "status", 4, "open: every key reads everything")?;
 
     let mut connection = federation.connect(0, &stranger).await?;
     let mut running = Watch::open(&mut connection, &["workloads"]).await?;
@@ -77,7 +77,8 @@ async fn no_route_shows_the_names_of_another_organisation() -> Result<()> {
         ensure!(found.is_empty(), "{context}: {found:#?}");
     }
     let own = leaks(&federation, "justiz", &owner).await?;
-    ensure!(own.contains_key("watch") && !own.contains_key("audit list"), "{:?}", own.keys());
+    ensure!(own.contains_key("watch"), "{:?}", own.keys());
+    expect(&federation, "justiz", "audit list", 1, "auditor")?;
 
     hidden_is_not_missing(&federation, &context)
 }
@@ -135,7 +136,7 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
     let own = file(federation, &document(&Workload::new("own", PARALLEL)?))?;
     let taken = file(federation, &document(&Workload::new(WORKLOAD, PARALLEL)?))?;
 
-    expect(federation, without_role, "status", 0, "this key has no role")?;
+    expect(federation, without_role, "status", 4, "this key has no role")?;
     expect(federation, without_role, "get workloads", 0, "so others may exist")?;
     expect(federation, without_role, "get workload geheim-akte", 1, "any role")?;
     expect(
@@ -148,7 +149,7 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
 
     expect(federation, "stadt", "get workload geheim-akte", 1, "in the share that this key sees")?;
     let refused =
-        expect(federation, "stadt", &format!("apply {taken} --org stadt"), 1, "another name")?;
+        expect(federation, "stadt", &format!("apply {taken} --org stadt"), 6, "another name")?;
     ensure!(!refused.contains("justiz"), "{refused}");
     expect(
         federation,
@@ -162,7 +163,7 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
     let data = federation.sites[0].data_dir();
     let forget = format!("keys rotate sealing --forget --data-dir {} --yes", data.display());
     expect(federation, "stadt", &forget, 1, "does not see the secrets")?;
-    expect(federation, "stadt", "describe catalogue postgresql", 0, "availability (your orders)")?;
+    expect(federation, "stadt", "describe catalogue postgresql", 0, "AVAILABILITY (YOUR ORDERS)")?;
 
     expect(federation, "stadt", "backup create --out stadt.backup", 1, "auditor")?;
     expect(federation, "s1", "backup create --out s1.backup", 0, "")?;
@@ -292,8 +293,7 @@ async fn read_directly(
     }
 
     let profile = json!({ "version": 2, "groups": ["secp384r1"], "suites": ["TLS_AES_256_GCM_SHA384"], "authors": ["p384"] });
-    let exclusion =
-        json!({ "excludeOrganisation": { "organisation": "justiz", "reason": "test" } });
+    let exclusion = json!({ "excludeOrganisation": { "organisation": "justiz", "reason": "test", "acceptQuorumLoss": false } });
     let hosting = json!({ "name": "s1", "allow": [] });
     for (path, body) in [
         ("/v1/crypto/plan", profile),
