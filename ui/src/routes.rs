@@ -27,7 +27,7 @@ pub fn pages() -> Pages {
         .at("/overview", async |ui, [], _| overview::page(&ui).await)
         .at("/search", async |ui, [], query| search::page(&ui, &query))
         .at("/todo", async |ui, [], _| todo::page(&ui).await)
-        .at("/administration", async |_, [], _| administration::page())
+        .at("/administration", async |ui, [], _| administration::page(&ui))
         .at("/accessibility", async |_, [], _| pages::accessibility())
         .at("/record", async |ui, [], query| audit::page(&ui, &query).await)
 

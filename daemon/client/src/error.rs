@@ -150,7 +150,9 @@ pub fn of_refusal(refusal: &Refusal) -> Option<String> {
         // No role makes a user a coordinator. Older sites send only text, which does not show
         // whether a role would help.
         Refusal::NotAuthorised { needed: needed @ Phrase::Said(..), .. }
-            if needed.value("role").is_none() =>
+            if needed.value("role").is_none()
+                && !needed.is("user_with_any_role")
+                && !needed.is("reader_of_everything") =>
         {
             Some(t!("client-not-authorised-person"))
         }

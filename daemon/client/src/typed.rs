@@ -31,6 +31,11 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         }
     }
 
+    // A customer gets a workload without its manifests.
+    if resource.kind == Kind::Workload {
+        fields.entry("manifests").or_insert(json!([]));
+    }
+
     let name = &resource.metadata.name;
     match resource.kind {
         Kind::Node => {

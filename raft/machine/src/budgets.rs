@@ -210,7 +210,15 @@ impl State {
             return Err(conflict(phrase::names_used_up(top, budget.workloads)));
         }
 
-        let room = if matches!(command, Command::UploadBundle(_)) { UPLOAD_ROOM } else { 0 };
+        // An upload that has begun within the budget may finish. Otherwise its parts would use it up.
+        let room = match command {
+            Command::UploadBundle(part) if part.number > 0 => UPLOAD_ROOM,
+            Command::UploadBundle(part) if self.workload(&part.workload).is_some() => UPLOAD_ROOM,
+            Command::ApplyWorkload { name, organisation, spec, .. } => {
+                self.bundle_bytes(organisation, name, spec) as u64
+            }
+            _ => 0,
+        };
         if usage.stored_bytes >= budget.stored_bytes + room && self.grows(command) {
             return Err(conflict(phrase::storage_used_up(top, budget.stored_bytes >> 20)));
         }

@@ -67,6 +67,7 @@ pub(crate) use absence::AwayPeriod;
 pub(crate) use bundle::{Part, Upload};
 pub use bundle::{check_bundled, declare_bundle};
 pub use catalogue::{offer_digest, offer_of};
+pub use hosting::is_about_hosting;
 pub(crate) use incident::is_about_vulnerability;
 pub use incident::is_from_person;
 pub(crate) use order::BeforeChange;

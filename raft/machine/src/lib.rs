@@ -61,7 +61,7 @@ mod written;
 
 pub use alarm::Alarm;
 pub use apply::Applied;
-pub use command::{check_bundled, declare_bundle};
+pub use command::{check_bundled, declare_bundle, is_about_hosting};
 pub use command::{check_lent_fields, check_lent_stage, is_from_person, offer_digest, offer_of};
 pub use coordinators::DeclaredLost;
 pub use due::RESEALING_TIME;

@@ -2,9 +2,10 @@
 
 use verbund_texts::t;
 
+use crate::WebUi;
 use crate::html::{Block, Cell, Page, Table};
 
-pub fn page() -> Page {
+pub fn page(ui: &WebUi) -> Page {
     let areas = [
         ("/people", t!("page-people"), t!("page-about-people")),
         ("/evidence", t!("page-proofs"), t!("page-about-proofs")),
@@ -18,6 +19,7 @@ pub fn page() -> Page {
     let title = t!("page-administration");
     let rows = areas
         .into_iter()
+        .filter(|(to, ..)| *to != "/record" || !ui.client.sees_part())
         .map(|(to, name, about)| vec![Cell::link(name, to), about.into()])
         .collect();
     let table = Table {

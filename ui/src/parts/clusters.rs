@@ -14,7 +14,7 @@ use verbund_view::kinds::standing;
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Section, Table, Tone};
 use crate::parts::capacity::Reserved;
-use crate::parts::{documents, path, section, sites, terms};
+use crate::parts::{documents, none_seen, path, section, sites, terms};
 
 /// Lists the clusters of the sites that are `wanted`.
 pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
@@ -45,7 +45,7 @@ pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
             t!("page-approved"),
         ],
         rows,
-        empty: t!("page-no-clusters"),
+        empty: none_seen(ui, t!("page-no-clusters")),
     }
 }
 

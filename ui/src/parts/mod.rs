@@ -125,3 +125,8 @@ pub fn tenths(count: u64) -> String {
 pub fn path(before: &str, name: &str) -> String {
     format!("{before}/{}", verbund_client::escape(name))
 }
+
+/// Returns the text for an empty list. Others may be hidden from a user who sees only a share.
+pub fn none_seen(ui: &WebUi, text: String) -> String {
+    if ui.client.sees_part() { format!("{text} {}", t!("access-hidden")) } else { text }
+}

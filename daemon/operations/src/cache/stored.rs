@@ -136,13 +136,8 @@ impl CachedResource {
     }
 
     fn read<T: Typed>(&self) -> Result<Arc<T>, Failure> {
-        let mut resource =
+        let resource =
             self.resource().ok_or_else(|| Failure::internal("cannot unpack a resource"))?;
-        if resource.kind == Kind::Workload
-            && let Some(spec) = Arc::make_mut(&mut resource).spec.as_object_mut()
-        {
-            spec.insert(MANIFESTS.to_owned(), serde_json::json!([]));
-        }
         from_resource(&resource).map(Arc::new)
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use serde_json::Value;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_errors::phrase;
@@ -29,7 +30,8 @@ pub fn settings(document: &Document) -> Result<Settings, Failure> {
 }
 
 /// Returns the effects of a new document of the policy `federation`, or of its deletion. Fails if a
-/// setting is invalid, or would not count in the present log format.
+/// setting is invalid, would not count in the present log format, or if the document would end
+/// need-to-know without saying so.
 pub async fn notes(client: &Client, document: Option<&Document>) -> Result<Vec<String>, Failure> {
     let new = document.map(settings).transpose()?.unwrap_or_default();
     if !client.has_format(NEED_TO_KNOW).await? {
@@ -41,6 +43,12 @@ pub async fn notes(client: &Client, document: Option<&Document>) -> Result<Vec<S
     let old = client.named::<Policy>(Kind::Policy, Policy::FEDERATION).await?;
     let old = old.map(|policy| Settings::read(&policy.document).0).unwrap_or_default();
 
+    let content = document.map(Document::to_value);
+    let is_unstated = content.as_ref().is_some_and(|all| all.get(Access::KEY).is_none());
+    if old.access == Access::NeedToKnow && is_unstated {
+        return Err(Failure::usage(t!("access-unstated")).remedy(t!("access-unstated-remedy")));
+    }
+
     let mut notes = match (old.access, new.access) {
         (Access::Open, Access::NeedToKnow) => losers(client).await?,
         (Access::NeedToKnow, Access::Open) => vec![t!("access-opens")],
@@ -51,7 +59,21 @@ pub async fn notes(client: &Client, document: Option<&Document>) -> Result<Vec<S
         Some(days) => Some(t!("access-keep-days", days = days)),
         None => Some(t!("access-keeps-all")),
     });
+    notes.extend(content.iter().flat_map(near_misses));
     Ok(notes)
+}
+
+/// Warns of keys that look like a setting, but are the federation's own.
+fn near_misses(document: &Value) -> impl Iterator<Item = String> {
+    let keys = document.as_object().into_iter().flat_map(|all| all.keys());
+    keys.filter_map(|key| {
+        let name = key.rsplit('/').next()?;
+        let is_similar =
+            |setting: &&str| setting.to_lowercase().ends_with(&format!("/{}", name.to_lowercase()));
+        let setting =
+            Settings::KEYS.into_iter().find(is_similar).filter(|setting| setting != key)?;
+        Some(t!("access-near-miss", key = key.as_str(), setting = setting))
+    })
 }
 
 /// Names the users who would no longer see everything.

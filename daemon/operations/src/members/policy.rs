@@ -5,6 +5,7 @@ use std::path::Path;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_model::resource::{Action, Policy};
+use verbund_model::view::API_VERSION;
 use verbund_model::{Document, PolicyName};
 use verbund_texts::t;
 
@@ -24,6 +25,10 @@ pub async fn set(
     let [document] = documents.as_slice() else {
         return Err(Failure::usage(t!("policy-one-document", count = documents.len())));
     };
+
+    // The output of `get policy` wraps the policy in a resource.
+    let is_resource = document["apiVersion"] == API_VERSION && document["kind"] == "Policy";
+    let document = if is_resource { &document["spec"]["document"] } else { document };
     let document =
         Document::from_value(document).ok_or_else(|| Failure::usage(t!("policy-no-document")))?;
     notes(client, &name, Some(&document)).await?.iter().for_each(|note| tell(note));

@@ -7,9 +7,11 @@ use verbund_api::Status;
 use verbund_api::silence::Silence;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
+use verbund_machine::is_about_hosting;
 use verbund_machine::planner::Protection;
 use verbund_model::resource::{
-    Cluster, CopyRole, Evidence, EvidenceReview, EvidenceSubject, Millis, Placement, Waiting,
+    Cluster, CopyRole, Evidence, EvidenceReview, EvidenceSubject, Incident, Millis, Placement,
+    Waiting,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, OrgName, SiteName};
@@ -69,7 +71,9 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(super::files::issues(lists, &open.placements, &open.clusters, &silences).await?);
     all.extend(super::bundles::issues(lists, &workloads, &open.placements, &clusters).await?);
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
-    all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
+    let own = lists.own_organisation().await;
+    all.extend(unreviewed(&open.changes, own.as_ref()));
+    all.extend(unwelcome(&open.incidents, own.as_ref()));
 
     all.extend(super::hooks::failed(&open.placements));
     all.extend(held(&workloads, verbund_client::now()));
@@ -87,6 +91,19 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         all.push(StatusIssue::warning(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
     Ok(all)
+}
+
+/// Reports the organisation's workloads that a site has stopped, or no longer hosts.
+fn unwelcome(incidents: &[Arc<Resource>], own: Option<&OrgName>) -> Vec<StatusIssue> {
+    let all = incidents.iter().filter_map(|one| from_resource::<Incident>(one).ok());
+    let all = all.filter(|one| is_about_hosting(one) && !one.resolved && one.awaits.is_none());
+
+    let issue = |Incident { workload, reason, .. }| {
+        let reason = verbund_texts::happened(&reason);
+        let text = t!("status-unwelcome", workload = workload.as_str(), reason = reason);
+        StatusIssue::warning(text).about(Kind::Workload, &workload)
+    };
+    all.filter(|one| Some(&one.organisation) == own).map(issue).collect()
 }
 
 /// Reports the workloads whose roll-out has not continued for a while.

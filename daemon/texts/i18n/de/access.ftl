@@ -13,10 +13,18 @@ found-access-differs = --need-to-know widerspricht „verbund.de/access“ in de
 access-hidden = Dieser Verbund zeigt jedem Schlüssel nur seinen Anteil; es kann also weitere geben.
 access-none-in-share = { $what } gibt es nicht in dem Anteil, den dieser Schlüssel sieht
 access-all-remedy = Den Kontext eines Plattformbetreibers dieses Standorts verwenden.
+access-own-workloads = Das zählt nur die Fachverfahren, die dieser Schlüssel sieht.
 access-needs-format = die Einstellungen „verbund.de/…“ gelten erst ab Log-Format { $format }
+access-unstated = dieser Richtlinie fehlt verbund.de/access, sie würde Need-to-know also beenden
+access-unstated-remedy = „verbund.de/access: need-to-know“ ergänzen. Soll jeder Schlüssel alles lesen, stattdessen „open“ schreiben.
+access-near-miss = Warnung: { $key } hat keine Wirkung. Die Einstellung heißt { $setting }.
+confirm-settings = Diese Richtlinie vorschlagen?
 access-opens = Warnung: Das beendet Need-to-know, jeder Schlüssel liest dann wieder alles. Damit es bleibt, muss die Richtlinie federation „verbund.de/access: need-to-know“ behalten.
 access-restricts = Das schaltet Need-to-know ein. Diese Benutzer sehen dann nur noch den Anteil ihrer Organisation und verlieren Prüfprotokoll und Sicherungen:
-access-keep-days = Jeder Standort löscht dann Einträge des Prüfprotokolls, die älter als { $days } Tage sind. Das lässt sich nicht rückgängig machen.
+access-keep-days = Jeder Standort löscht dann Einträge des Prüfprotokolls, die älter als { $days ->
+    [one] ein Tag
+   *[other] { $days } Tage
+  } sind. Das lässt sich nicht rückgängig machen.
 access-keeps-all = Das beendet die gemeinsame Aufbewahrungsfrist. Jeder Standort entscheidet selbst, wie lange er das Prüfprotokoll aufbewahrt.
 access-watch-ended = dieser Schlüssel sieht jetzt andere Ressourcen als zuvor, die Änderungen wären also unvollständig
 access-watch-ended-remedy = Die Ressourcen mit „verbund get“ neu auflisten, dann erneut beobachten.

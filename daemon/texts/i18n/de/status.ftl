@@ -49,6 +49,7 @@ status-empty = der Knoten, der dies meldet, hat noch keinen Zustand und wartet a
 status-no-writes = nichts lässt sich ändern: { $reachable } stimmberechtigte Knoten sind erreichbar und haben freien Platz auf der Platte, { $needed } sind nötig. Platz schaffen oder die fehlenden Knoten starten. Lesen geht weiterhin
 status-placing-nowhere = { $workload }: läuft nicht; { $waiting }
 status-placing-waits = { $workload }: { $waiting }
+status-unwelcome = { $workload }: { $reason } (verbund why { $workload })
 status-placing-awaits = { $workload }: { $reason } ({ $name }). { $decision }
 status-placing-unreviewed = { $count ->
     [one] ein Notfall-Change ist noch zu prüfen: verbund close change { $name } --review TEXT

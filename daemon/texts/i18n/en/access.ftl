@@ -13,10 +13,18 @@ found-access-differs = --need-to-know contradicts "verbund.de/access" in the pol
 access-hidden = This federation shows each key only its share, so others may exist.
 access-none-in-share = there is no { $what } in the share that this key sees
 access-all-remedy = Use the context of a Plattformbetreiber of this site.
+access-own-workloads = This counts only the workloads that this key sees.
 access-needs-format = the settings "verbund.de/…" count only from log format { $format } on
+access-unstated = this policy lacks verbund.de/access, so it would end need-to-know
+access-unstated-remedy = Add "verbund.de/access: need-to-know". To let every key read everything, write "open" instead.
+access-near-miss = warning: { $key } has no effect. The setting is called { $setting }.
+confirm-settings = Propose this policy?
 access-opens = warning: this ends need-to-know, so every key reads everything again. To keep it, the policy federation must keep "verbund.de/access: need-to-know".
 access-restricts = This switches need-to-know on. These users will see only the share of their organisation, and lose the audit log and backups:
-access-keep-days = Every site will delete audit records that are older than { $days } days. This cannot be undone.
+access-keep-days = Every site will delete audit records that are older than { $days ->
+    [one] one day
+   *[other] { $days } days
+  }. This cannot be undone.
 access-keeps-all = This ends the common retention period. Each site decides how long it keeps audit records.
 access-watch-ended = this key now sees other resources than before, so the changes would be incomplete
 access-watch-ended-remedy = List the resources again with "verbund get", then watch again.

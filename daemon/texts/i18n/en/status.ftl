@@ -45,6 +45,7 @@ status-empty = the node that reports this has no state yet, and waits for the le
 status-no-writes = nothing can be changed: { $reachable } of the voters are reachable and have free disk space, { $needed } are needed. Free some space, or start the missing nodes. Reads still work
 status-placing-nowhere = { $workload }: not running; { $waiting }
 status-placing-waits = { $workload }: { $waiting }
+status-unwelcome = { $workload }: { $reason } (verbund why { $workload })
 status-placing-awaits = { $workload }: { $reason } ({ $name }). { $decision }
 status-placing-unreviewed = { $count ->
     [one] one emergency change must still be reviewed: verbund close change { $name } --review TEXT

@@ -18,6 +18,7 @@ const SHOWN: usize = 5;
 pub async fn run(app: &App) -> Result<Exit, Failure> {
     let client = app.client()?;
     let losses = client.capacity().await?.value;
+    let is_part = client.sees_part();
     let status = client.status().await?;
 
     let those = |which: &dyn Fn(&SiteStatus) -> bool| -> BTreeSet<&SiteName> {
@@ -58,6 +59,10 @@ pub async fn run(app: &App) -> Result<Exit, Failure> {
         }
         table.painted(app.output.paint())
     })?;
+
+    if is_part {
+        verbund_client::say(&t!("access-own-workloads"));
+    }
 
     let fine = needed.is_empty()
         && losses.iter().all(|loss| loss.can_be_lost && loss.without_standby.is_empty());

@@ -46,6 +46,7 @@ fn site_stops_a_workload_during_a_freeze_and_takes_it_back() {
     }
     contains(&hosting("apply", stop).expect(0), &["unchanged"]);
     contains(&scene.run("anna", "get incidents --open"), &["sued has stopped the workload"]);
+    contains(&scene.run("anna", "status"), &["sued has stopped the workload"]);
     contains(&scene.run("anna", "why fach"), &["The site sued has stopped the workload"]);
     contains(&scene.run("bert", "get hosting"), &["Stopped workloads", "fach"]);
     contains(&scene.run("bert", "audit list"), &["set the hosting of the site sued"]);

@@ -20,7 +20,8 @@ const STOPPED: &str = "inc-stopped-";
 const NOT_HOSTED: &str = "inc-not-hosted-";
 
 /// Returns true for an incident that does not depend on the health of its cluster.
-pub(super) fn is_about_hosting(incident: &Incident) -> bool {
+#[must_use]
+pub fn is_about_hosting(incident: &Incident) -> bool {
     [STOPPED, NOT_HOSTED].iter().any(|prefix| incident.name.as_str().starts_with(prefix))
 }
 

@@ -126,6 +126,7 @@ impl State {
 
     fn sight_of_party(&self, member: &Member, object: &Object) -> Sight {
         let owns = |workload| self.is_owner(member, workload);
+        let sees = |workload| self.sight_of_workload(member, workload) != Sight::Hidden;
         let runs_site =
             |site| self.site(site).is_some_and(|it| member.is_staff_of(&it.value.organisation));
 
@@ -167,9 +168,8 @@ impl State {
             Object::Finding(held) => runs_site(&held.value.site),
             Object::Hosting(held) => runs_site(&held.value.name),
 
-            Object::Placement(held) => {
-                self.sight_of_workload(member, &held.value.workload) != Sight::Hidden
-            }
+            Object::Placement(held) => sees(&held.value.workload),
+            Object::Outage(held) => sees(&held.value.workload),
             Object::Consent(held) => {
                 member.is_customer(&held.value.customer) || owns(&held.value.workload)
             }
@@ -188,7 +188,6 @@ impl State {
             Object::DatabaseCheck(held) => owns(&held.value.workload),
             Object::DataCopy(held) => owns(&held.value.workload),
             Object::StoredData(held) => owns(&held.value.workload),
-            Object::Outage(held) => owns(&held.value.workload),
 
             Object::Order(held) => {
                 member.is_party(&held.value.customer, &held.value.provider)

@@ -1,9 +1,10 @@
 //! The budgets that apply checks: stored bytes, and names of workloads.
 
 use serde_json::{Value, json};
-use verbund_model::resource::{Action, OrgRole, UserRole, WorkloadSpec};
+use verbund_model::resource::{Action, BundlePart, Der, OrgRole, UserRole, WorkloadSpec};
 use verbund_model::{Command, Document, Outcome};
 
+use crate::bundles::{bundled, parts};
 use crate::federation::Federation;
 use crate::scenario::{Scenario, apply, restored};
 use crate::shares::set_settings;
@@ -127,4 +128,23 @@ fn mistyped_setting_is_refused() {
         let refusal = federation.refused(&federation.coordinator(0), Command::Propose { action });
         assert!(refusal.to_string().contains(part), "{refusal}");
     }
+}
+
+#[test]
+fn upload_that_begins_within_the_budget_is_applied() {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    set_budget(&mut scenario.federation, &json!({ "storedMiB": 1 }));
+    let (ada, [first, later]) = (scenario.ada(), parts(&scenario, 1, &["nord"]));
+
+    let federation = &mut scenario.federation;
+    for number in 0..9 {
+        let part = if number == 0 { first.clone() } else { later.clone() };
+        let part = BundlePart { number, count: 9, ciphertext: Der(vec![0; 128 << 10]), ..part };
+        federation.act(&ada, Command::UploadBundle(part));
+    }
+    federation.act(&ada, apply("w", bundled(1, unplaceable())));
+
+    let next = Command::UploadBundle(BundlePart { workload: name("next"), ..first });
+    assert!(federation.refused(&ada, next).to_string().contains("budget"));
 }

@@ -25,7 +25,7 @@ fn plain() -> WorkloadSpec {
     spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)
 }
 
-fn bundled(number: u64, spec: WorkloadSpec) -> WorkloadSpec {
+pub fn bundled(number: u64, spec: WorkloadSpec) -> WorkloadSpec {
     let manifests = declare_bundle(bundle(number), &spec.manifests).to_manifests();
     WorkloadSpec { manifests, sealed_manifests: [bundle(number)].into(), ..spec }
 }

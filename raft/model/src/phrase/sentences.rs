@@ -66,7 +66,7 @@ sentences! {
     setting_among(values) "must be one of {values}";
     setting_number(most) "must be a whole number from 1 to {most}";
     budgets_form() "must map * or the name of an organisation to its limits";
-    budget_of_no_top(organisation) "{organisation} is not an organisation without a parent; sub-organisations share the budget of the one above";
+    budget_of_no_top(organisation) "{organisation} does not exist, or has a parent; sub-organisations share the budget of the one above";
 
     // Authors and resources.
     passkey_authors() "passkey authors";

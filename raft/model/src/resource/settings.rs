@@ -70,6 +70,8 @@ pub struct BadSetting {
 }
 
 impl Settings {
+    pub const KEYS: [&str; 3] = [Access::KEY, BUDGETS, KEEP_DAYS];
+
     /// Reads the document of the policy `federation`. Also returns the invalid settings, which keep
     /// their defaults. Keys without the prefix `verbund.de/` are the federation's own.
     #[must_use]
@@ -102,10 +104,7 @@ impl Settings {
             }
             KEEP_DAYS => self.keep_days = Some(number(key, value, MAX_KEEP_DAYS)?),
             BUDGETS => self.set_budgets(value)?,
-            _ => {
-                let known = [Access::KEY, BUDGETS, KEEP_DAYS].join(", ");
-                return Err(bad(key, phrase::unknown_setting(known)));
-            }
+            _ => return Err(bad(key, phrase::unknown_setting(Self::KEYS.join(", ")))),
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use verbund_texts::{listed, t};
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, FormKind, Head, Page, Table};
 use crate::parts::health::{self, Assessed, Health};
+use crate::parts::none_seen;
 use crate::parts::shop::Shop;
 use crate::parts::{kept, path, search, section};
 use crate::server::input::Input;
@@ -53,7 +54,11 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
             t!("column-organisation"),
         ],
         rows: all.iter().skip(from).take(search::ROWS).map(|one| row(&shop, one)).collect(),
-        empty: if is_first { t!("page-no-workloads") } else { t!("page-nothing-found") },
+        empty: if is_first {
+            none_seen(ui, t!("page-no-workloads"))
+        } else {
+            t!("page-nothing-found")
+        },
     };
     let blocks = [Block::Table(table)].into_iter().chain(search::further(
         "/workloads",

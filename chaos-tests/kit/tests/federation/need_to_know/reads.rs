@@ -80,7 +80,9 @@ async fn no_route_shows_the_names_of_another_organisation() -> Result<()> {
     ensure!(own.contains_key("watch"), "{:?}", own.keys());
     expect(&federation, "justiz", "audit list", 1, "auditor")?;
 
-    hidden_is_not_missing(&federation, &context)
+    hidden_is_not_missing(&federation, &context)?;
+    customer_sees_the_outline(&federation)?;
+    only_a_stated_access_ends_need_to_know(&federation)
 }
 
 /// Gives `justiz` a workload with much that belongs to it, and an order.
@@ -169,8 +171,35 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
     expect(federation, "s1", "backup create --out s1.backup", 0, "")?;
     let log = std::fs::read_to_string(federation.sites[0].log())?;
     ensure!(log.contains("exporting the audit log"));
+    Ok(())
+}
 
-    ensure!(set_settings(federation, &json!({}))?.contains("ends need-to-know"));
+fn customer_sees_the_outline(federation: &Federation) -> Result<()> {
+    let mut served = document(&Workload::new("served", PARALLEL)?);
+    served["spec"]["customer"] = "stadt".into();
+    served["spec"]["manifests"][0]["metadata"]["labels"]["x"] = MARKER.into();
+    let apply = format!("apply {} --org justiz --seal=false", file(federation, &served)?);
+    Market(federation).say("justiz", &apply)?;
+    expect(federation, "stadt", "create consent served --customer stadt --site s1", 0, "")?;
+
+    for line in ["describe workload served", "get workload served -o yaml", "why served"] {
+        let text = expect(federation, "stadt", line, 0, "served")?;
+        ensure!(!text.contains(MARKER), "{text}");
+    }
+    Ok(())
+}
+
+fn only_a_stated_access_ends_need_to_know(federation: &Federation) -> Result<()> {
+    let set = |policy: &Value| {
+        anyhow::Ok(format!("federation set-policy federation {}", file(federation, policy)?))
+    };
+    let printed = Market(federation).get(COORDINATOR, "policy federation")?;
+    expect(federation, COORDINATOR, &set(&printed)?, 0, "")?;
+    expect(federation, COORDINATOR, &set(&json!({ "access": "open" }))?, 2, "would end")?;
+    expect(federation, "stadt", "get workload geheim-akte", 1, "share")?;
+
+    let told = set_settings(federation, &json!({ "verbund.de/access": "open", "keepDays": 1 }))?;
+    ensure!(told.contains("ends need-to-know") && told.contains("has no effect"), "{told}");
     expect(federation, "stadt", "get workloads", 0, WORKLOAD).map(drop)
 }
 
