@@ -47,8 +47,8 @@ fn site_stops_a_workload_during_a_freeze_and_takes_it_back() {
     contains(&hosting("apply", stop).expect(0), &["unchanged"]);
     contains(&scene.run("anna", "get incidents --open"), &["sued has stopped the workload"]);
     contains(&scene.run("anna", "why fach"), &["The site sued has stopped the workload"]);
-    contains(&scene.run("bert", "get hosting"), &["Stopped workloads", "fach"]);
-    contains(&scene.run("bert", "audit list"), &["set the hosting of the site sued"]);
+    contains(&scene.run("bert", "get hosting"), &["STOPPED WORKLOADS", "fach"]);
+    scene.until("audit list", |said| said.out.contains("set the hosting of the site sued"));
     Page::of(&scene.cli, "bert").shows("/sites/sued", "Stopped workloads");
 
     scene.until("get placements fach -o json", |said| !said.out.contains("\"stopping\""));
