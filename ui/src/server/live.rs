@@ -274,6 +274,16 @@ impl Known {
         }
     }
 
+    /// As [`Mirror::one`], and also finds hostings, which have a watch of their own.
+    pub fn one(&self, kind: Kind, name: &str) -> Option<Arc<Resource>> {
+        self.resources.one(kind, name).or_else(|| self.hostings.one(kind, name))
+    }
+
+    /// As [`Mirror::mentioning`], and also finds hostings.
+    pub fn mentioning(&self, kind: Kind, wanted: &str) -> Vec<String> {
+        [self.resources.mentioning(kind, wanted), self.hostings.mentioning(kind, wanted)].concat()
+    }
+
     fn mirror_of(&self, kind: Kind) -> &Mirror {
         match kind {
             Kind::DataCopy => &self.data_copies,

@@ -49,7 +49,7 @@ fn site_stops_a_workload_during_a_freeze_and_takes_it_back() {
     contains(&scene.run("anna", "why fach"), &["The site sued has stopped the workload"]);
     contains(&scene.run("bert", "get hosting"), &["STOPPED WORKLOADS", "fach"]);
     scene.until("audit list", |said| said.out.contains("set the hosting of the site sued"));
-    Page::of(&scene.cli, "bert").shows("/sites/sued", "Stopped workloads");
+    Page::of(&scene.cli, "bert").shows("/sites/sued", "/resources/hostings/sued");
 
     scene.until("get placements fach -o json", |said| !said.out.contains("\"stopping\""));
     contains(&scene.run("bert", "delete hosting sued --yes").expect(0), &["fach starts on sued-1"]);
