@@ -147,8 +147,9 @@ async fn manifests_exist_only_at_recipients() -> Result<()> {
     let tried = market.say("relayed", &format!("plan {options} --seal --server -o json"))?;
     ensure!(tried.code == 5 && tried.out.contains("\"created\""), "{tried:?}");
     market.run("relayed", &format!("apply {options} --seal --wait"))?;
-    let read = market.get("relayed", "workloads kfz")?;
-    ensure!(content.occurs_in(read.to_string()), "the owner cannot read its manifests");
+    let read = market.say("relayed", "get workloads kfz -o json")?;
+    ensure!(content.occurs_in(&read.out), "the owner cannot read its manifests: {read:?}");
+    let read = read.json();
     let packed =
         bundle::pack(&serde_json::from_value::<Vec<Document>>(read["spec"]["manifests"].clone())?)?;
     let compressed = Canary::of_bytes(&packed[16..64]);

@@ -22,7 +22,7 @@ use verbund_node::{Clock as _, SystemClock};
 use super::{Inquirer, OfNode, Said, authorise};
 use crate::start::waiting;
 
-/// Time limit for a recipient. It may be down, and its loss not known yet.
+/// Time limit for a recipient. All are asked at once, and the first answer counts.
 const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// How long a recipient waits for the entry with a new bundle.
@@ -41,8 +41,8 @@ impl Inquirer {
             |key| OwnBundle { key, ciphertext: Der(state.bundle_ciphertext(&secret.value)) };
         let (recipients, index) = (&secret.value.sealed.recipients, secret.version);
 
-        let lost = NoAnswer::Unreachable { reason: "the site is lost or excluded".to_owned() };
-        let mut last = (recipients.keys().next().unwrap_or(&self.0.site).clone(), Err(lost));
+        let gone = NoAnswer::Unreachable { reason: "the site has no active node".to_owned() };
+        let mut last = (recipients.keys().next().unwrap_or(&self.0.site).clone(), Err(gone));
         if recipients.contains_key(&self.0.site) {
             let own: Result<_, _> = self.own_bundle_key(&query, &by, index).await.into();
             last = (self.0.site.clone(), own.map(whole));
@@ -58,7 +58,7 @@ impl Inquirer {
         let mut asked = FuturesUnordered::new();
         for (node, _) in state.active_nodes() {
             let (node, site) = (node.value.id, &node.value.site);
-            if node != self.0.me && recipients.contains_key(site) && !state.is_lost(site) {
+            if node != self.0.me && recipients.contains_key(site) {
                 asked.push(ask(node, site.clone()));
             }
         }

@@ -367,6 +367,11 @@ pub async fn print_one(
     let Some(mut read) = client.get(kind, name).await? else {
         return Err(missing(client, kind, name).await);
     };
+    if matches!(app.output.format(), Format::Json | Format::Yaml)
+        && let Err(failure) = bundle::open_resource(client, &mut read.value).await
+    {
+        say(&t!("bundle-stays-sealed", reason = failure.problem()));
+    }
     complete(client, kind, std::slice::from_mut(&mut read.value), read.age).await?;
 
     match app.output.format() {
@@ -375,11 +380,6 @@ pub async fn print_one(
         }
         Format::Json | Format::Yaml if kind == Kind::Order => {
             order::show::unseal(client, &mut read.value).await?
-        }
-        Format::Json | Format::Yaml => {
-            if let Err(failure) = bundle::open_resource(client, &mut read.value).await {
-                verbund_client::say(&t!("bundle-stays-sealed", reason = failure.problem()));
-            }
         }
         _ => {}
     }

@@ -48,9 +48,15 @@ fn has_text(cluster: &TestCluster, text: &str) -> bool {
 #[ignore = "system: make test-system"]
 fn owner_plans_applies_and_reads_its_bundle() {
     let (scene, sued) = (Scene::new(), TestCluster::new("192.0.2.2", false));
-    let file =
-        |text: &str| scene.document("Workload", "fach", &workload(&[settings("plan", text)]));
-    let said = scene.run("anna", &format!("apply -f {} --seal", file("one"))).expect(6);
+    let file = |text: &str| {
+        let mut spec = workload(&[settings("plan", text)]);
+        spec["requirements"]["sites"] = json!(["sued"]);
+        scene.document("Workload", "fach", &spec)
+    };
+    let mut unfit = workload(&[]);
+    unfit["requirements"]["zone"] = json!("raised");
+    let unfit = scene.document("Workload", "fach", &unfit);
+    let said = scene.run("anna", &format!("apply -f {unfit} --seal")).expect(6);
     assert!(said.all().contains("spec.requirements.sites"), "{}", said.all());
     assert_eq!(get(&scene, "workloads")["items"], json!([]));
 
@@ -64,7 +70,7 @@ fn owner_plans_applies_and_reads_its_bundle() {
     let id = plan[0]["plan"].as_str().unwrap();
     let said =
         scene.run("anna", &format!("apply -f {} --seal --plan {id} --wait", file("one"))).expect(0);
-    assert!(said.err.contains("the sites that fit now: sued."), "{}", said.all());
+    assert!(said.err.contains("are sealed for sued."), "{}", said.all());
     assert!(has_text(&sued, "one"));
 
     let (first, before) = (bundle(&scene), entries(&scene));
@@ -74,12 +80,12 @@ fn owner_plans_applies_and_reads_its_bundle() {
     scene.run("anna", &format!("plan -f {}", file("one"))).expect(0);
     assert!(before >= 2 && entries(&scene) == before, "an unchanged apply has written");
 
-    // The workload stays sealed without the option, and a site that fits later gets nothing.
+    // The workload stays sealed without the option, and keeps its recipients if all sites fit.
     let _at_nord = scene.agent("nord-1", &TestCluster::new("192.0.2.1", false));
     let said = scene.run("anna", &format!("plan -f {}", file("two"))).expect(5);
     assert!(said.out.contains("one") && said.out.contains("two"), "{}", said.all());
     let mut read = get(&scene, "workloads fach")["spec"].take();
-    read["manifests"][1] = settings("plan", "two");
+    (read["manifests"][1], read["requirements"]["sites"]) = (settings("plan", "two"), json!([]));
     scene.apply("anna", "Workload", "fach", &read).expect(0);
     until_true("the cluster lacks the second version", || has_text(&sued, "two"));
     let second = bundle(&scene);
@@ -116,13 +122,15 @@ fn need_to_know_seals_by_default_and_status_names_the_rest() {
     assert!(!scene.run("anna", "status").out.contains(note));
 
     let policy = json!({ "document": { "verbund.de/access": "need-to-know" } });
-    scene.apply("one", "Policy", "federation", &policy).expect(8);
-    scene.apply("two", "Policy", "federation", &policy).expect(0);
+    let proposed = scene.apply("one", "Policy", "federation", &policy).expect(8).err;
+    let hash = proposed.split_whitespace().last().unwrap();
+    scene.run("two", &format!("approve {hash} --yes")).expect(0);
     assert!(scene.run("anna", "status").out.contains(note));
 
     assert!(scene.run("anna", &format!("plan -f {file}")).expect(5).out.contains("sealedFor"));
-    scene.run("anna", &format!("apply -f {file} --wait")).expect(0);
-    assert_eq!(bundle(&scene).1, ["nord"]);
+    let said = scene.run("anna", &format!("apply -f {file} --wait")).expect(0);
+    assert!(said.err.contains("the sites that fit now: nord, sued."), "{}", said.all());
+    assert_eq!(bundle(&scene).1, ["nord", "sued"]);
     assert!(!scene.run("anna", "status").out.contains(note));
     assert_eq!(nord.simulated.pods(&fach()), pods, "sealing has restarted the pods");
 
@@ -213,10 +221,6 @@ fn large_database_fails_over_without_its_owner() {
         });
     };
 
-    // The CA of the database is sealed for the sites whose clusters were measured.
-    drop((scene.agent("sued-1", &sued), scene.agent("mitte-1", &mitte)));
-    scene.run("bert", "cordon sued-1").expect(0);
-    scene.run("anna", "cordon mitte-1").expect(0);
     let at_nord = scene.agent("nord-1", &nord);
     scene.apply("anna", "Workload", "fach", &spec).expect(0);
     scene.run("anna", "delete role anna softwarebetreiber --org dataport --yes").expect(0);
@@ -224,13 +228,11 @@ fn large_database_fails_over_without_its_owner() {
 
     rotate_and_restore_sued(&mut scene);
     let _at_sued = scene.agent("sued-1", &sued);
-    scene.run("bert", "uncordon sued-1 --yes").expect(0);
     replicate(&scene, &nord, "sued-1");
     drop(at_nord);
     runs_at(&sued);
 
     let _at_mitte = scene.agent("mitte-1", &mitte);
-    scene.run("anna", "uncordon mitte-1 --yes").expect(0);
     replicate(&scene, &sued, "mitte-1");
     let file = scene.cli.text("sued.json");
     scene
@@ -243,7 +245,7 @@ fn large_database_fails_over_without_its_owner() {
     // The owner returns, and learns what the excluded site could open.
     scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
     let (exposed, _) = bundle(&scene);
-    for command in ["get secrets --to-rotate", "describe exclusion sued"] {
+    for command in ["get secrets --to-rotate", "describe exclusion"] {
         let said = scene.run("anna", command).all();
         assert!(
             said.contains(&exposed) && said.contains("could read the manifests of fach"),

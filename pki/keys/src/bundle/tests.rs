@@ -68,8 +68,8 @@ fn dry_run_opens_only_for_its_owner_and_cluster() {
     let mut workload: Workload = serde_json::from_value(json!({
         "name": "kfz", "organisation": "lgln", "customer": null, "deleting": false,
         "spec": {
-            "requirements": { "zone": "intern", "schutzbedarf": "normal", "stage": "test",
-                "confidentiality": "normal", "amounts": {} },
+            "requirements": { "zone": "internal", "schutzbedarf": "normal", "stage": "test",
+                "confidentiality": "internal", "amounts": {} },
             "mode": { "parallel": { "copies": 1 } }, "stopBudget": 1, "failover": "ask",
             "manifests": manifests,
         },

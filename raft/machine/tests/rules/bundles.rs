@@ -17,6 +17,12 @@ use crate::scenario::{Scenario, apply, restored, spec, unreachable};
 use crate::secrets::sealed;
 use crate::support::build::name;
 
+fn scenario() -> Scenario {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    scenario
+}
+
 fn bundle(number: u64) -> SecretName {
     name(&Bundle::name(number))
 }
@@ -85,7 +91,7 @@ fn keys(scenario: &Scenario) -> Vec<SecretName> {
 #[test]
 fn bundle_runs_and_fails_over_only_at_its_recipients() {
     for (sites, next) in [(&["site-b", "site-c"][..], 1), (&["site-c"], 0)] {
-        let mut scenario = Scenario::new();
+        let mut scenario = scenario();
         release(&mut scenario, 1, sites);
         let first = scenario.active("w")[0].cluster.to_string();
         assert_ne!(first, "c-nord");
@@ -99,7 +105,7 @@ fn bundle_runs_and_fails_over_only_at_its_recipients() {
 
 #[test]
 fn incomplete_upload_cannot_be_applied() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     refused(&mut scenario, apply("w", bundled(1, plain())), "missing or incomplete");
 
     let [first, second] = parts(&scenario, 1, &["nord"]);
@@ -119,7 +125,7 @@ fn incomplete_upload_cannot_be_applied() {
 
 #[test]
 fn unfinished_upload_ends_with_the_next_one_or_after_an_hour() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     release(&mut scenario, 1, &["nord"]);
     let [running, killed, next] = [1, 2, 3].map(|number| parts(&scenario, number, &["nord"]));
     let sizes = |scenario: &Scenario| {
@@ -140,7 +146,7 @@ fn unfinished_upload_ends_with_the_next_one_or_after_an_hour() {
 
 #[test]
 fn bundle_ends_with_the_last_version_that_names_it() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     let [first, second, third] = [1, 2, 3].map(|number| parts(&scenario, number, &["nord"]));
     release(&mut scenario, 1, &["nord"]);
     release(&mut scenario, 2, &["nord"]);
@@ -195,7 +201,7 @@ fn refused_change_of_an_order_returns_to_the_earlier_bundle() {
 
 #[test]
 fn commands_about_secrets_cannot_replace_the_key() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     release(&mut scenario, 1, &["nord"]);
 
     for (secret, revision) in [(bundle(1), 2), (bundle(2), 1)] {
@@ -218,7 +224,7 @@ fn commands_about_secrets_cannot_replace_the_key() {
 
 #[test]
 fn document_names_its_bundle_in_both_places() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     release(&mut scenario, 1, &["nord"]);
     let whole = bundled(1, plain());
 
@@ -235,7 +241,7 @@ fn document_names_its_bundle_in_both_places() {
 
 #[test]
 fn malformed_parts_are_refused() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     let [first, second] = parts(&scenario, 1, &["nord"]);
     let key = |change: fn(&mut Sealed)| {
         let mut part = first.clone();
@@ -287,7 +293,7 @@ fn other_organisation_cannot_disturb_an_upload() {
 
 #[test]
 fn exclusion_lists_the_bundle_until_the_next_one() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     release(&mut scenario, 1, &["nord", "site-c"]);
     let early = parts(&scenario, 2, &["nord", "site-c"]);
     upload(&mut scenario, &early);
@@ -303,7 +309,7 @@ fn exclusion_lists_the_bundle_until_the_next_one() {
 
 #[test]
 fn planner_follows_the_declared_kinds() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     let unknown =
         json!({ "apiVersion": "example.org/v1", "kind": "Unknown", "metadata": { "name": "a" } });
     let spec = WorkloadSpec { manifests: documents(&[unknown]), ..plain() };
@@ -389,7 +395,7 @@ fn opened_manifests_get_the_checks_of_plain_ones() {
 
 #[test]
 fn site_seals_any_secret_for_its_new_key_and_keeps_its_copies() {
-    let mut scenario = Scenario::new();
+    let mut scenario = scenario();
     release(&mut scenario, 1, &["nord"]);
     let (ada, sealed_before) = (scenario.ada(), sealed(&scenario, 1, &["nord"]));
     let (workload, same_values, delegated) =
