@@ -230,14 +230,14 @@ pub fn tellable(text: &str, copy: &DesiredCopy) -> String {
 /// class, because it names and quotes objects.
 #[must_use]
 pub fn for_log(reason: &str, copy: &DesiredCopy) -> String {
-    const HINT: &str = "its owner sees the reason with \"verbund describe workload\"";
+    const HINT: &str = "its owner sees details with \"verbund describe workload\"";
 
     let Some(bundle) = copy.bundle() else { return reason.to_owned() };
     match &bundle.content {
         SecretContent::Closed { reason } => format!("cannot open {}: {reason}", bundle.name),
         _ if reason.starts_with(hooks::FAILED) => format!("{}has failed; {HINT}", hooks::FAILED),
         _ if reason.contains(LEVEL_REFUSED) => format!("the cluster {LEVEL_REFUSED}"),
-        _ => format!("its manifests are sealed; {HINT}"),
+        _ => format!("not ready yet; {HINT}"),
     }
 }
 

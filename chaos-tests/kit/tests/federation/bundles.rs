@@ -160,7 +160,7 @@ async fn manifests_exist_only_at_recipients() -> Result<()> {
     failing["manifests"][0]["metadata"]["name"] = json!(name.value);
     failing["manifests"][0]["spec"]["replicas"] = json!(40);
     market.run("relayed", &format!("apply {}", file(&market, &failing)?))?;
-    until_phase(&market, "its manifests are sealed")?;
+    until_phase(&market, "not ready yet")?;
     until_blocking("the reason for the owner", BOUND, || {
         let shown = market.run(PROVIDER, "describe workload kfz")?;
         ensure!(name.occurs_in(&shown), "{shown}");
