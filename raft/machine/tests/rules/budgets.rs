@@ -119,8 +119,8 @@ fn mistyped_setting_is_refused() {
 
     for (settings, part) in [
         (json!({ "verbund.de/access": "needtoknow" }), "open, need-to-know"),
-        (json!({ "verbund.de/budgets": { "amt": {} } }), "amt is not an organisation without"),
-        (json!({ "verbund.de/budgets": { "nobody": {} } }), "nobody is not"),
+        (json!({ "verbund.de/budgets": { "amt": {} } }), "amt does not exist, or has"),
+        (json!({ "verbund.de/budgets": { "nobody": {} } }), "nobody does not exist"),
     ] {
         let document = Document::from_value(&settings).unwrap();
         let action = Action::SetPolicy { name: name("federation"), document };

@@ -303,7 +303,7 @@ fn log_gets_only_the_class_of_a_bundles_reason() {
     let level = format!("web: this cluster {}", crate::pod_security::LEVEL_REFUSED);
 
     for (reason, class) in [
-        ("Job web", "sealed"),
+        ("Job web", "not ready"),
         (&hook, crate::hooks::FAILED),
         (&level, "Pod Security level baseline"),
     ] {
