@@ -217,7 +217,7 @@ async fn bad_bundles_and_killed_uploads_leave_the_copy_running() -> Result<()> {
     let (good, other) = (spec(&["s1"], &[settings("good")])?, spec(&["s1"], &[settings("bad")])?);
     let apply = format!("apply --seal {}", file(&market, &json!(good))?);
     market.run(PROVIDER, &apply)?;
-    until_phase(&market, "ready")?;
+    until_phase(&market, r#""ready""#)?;
     let workload = "kfz".parse()?;
     let world = || {
         (
@@ -232,10 +232,10 @@ async fn bad_bundles_and_killed_uploads_leave_the_copy_running() -> Result<()> {
     let long =
         forged(&federation, other.clone(), packed.clone(), |bytes| bytes.resize(300 << 10, 0))?;
     let listed = || market.get(PROVIDER, "workloads").map(|mut all| all["items"].take());
-    let (stored, secrets) = (listed()?, market.run(PROVIDER, "get secrets")?);
+    let (stored, secrets) = (listed()?, market.run(PROVIDER, "get secrets -o name")?);
     submit(&federation, &operator, &long[..2]).await?;
     ensure!(submit(&federation, &operator, &long[3..]).await.is_err(), "a part is missing");
-    ensure!((listed()?, market.run(PROVIDER, "get secrets")?) == (stored, secrets));
+    ensure!((listed()?, market.run(PROVIDER, "get secrets -o name")?) == (stored, secrets));
     ensure!(market.run(PROVIDER, &apply)?.contains("unchanged"));
 
     let bomb = bundle::compress(&vec![b' '; 256 << 20]);
@@ -274,7 +274,7 @@ async fn bad_bundles_and_killed_uploads_leave_the_copy_running() -> Result<()> {
 
     let said = market.say(PROVIDER, &apply)?;
     ensure!(said.code == 0, "{said:?}");
-    until_phase(&market, "ready")?;
+    until_phase(&market, r#""ready""#)?;
     ensure!(world() == before);
     Ok(())
 }

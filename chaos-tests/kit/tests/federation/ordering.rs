@@ -209,12 +209,9 @@ fn delivery(market: &Market<'_>, document: &str, request: &Canary) -> Result<()>
         "{theirs}"
     );
 
-    let workload = market.get(CUSTOMER, "workload melde-db")?;
-    ensure!(
-        workload["spec"]["customer"] == "kiel"
-            && workload.to_string().contains("max_connections=80"),
-        "{workload}"
-    );
+    ensure!(market.get(CUSTOMER, "workload melde-db")?["spec"]["customer"] == "kiel");
+    let workload = market.get(PROVIDER, "workload melde-db")?;
+    ensure!(workload.to_string().contains("max_connections=80"), "{workload}");
 
     // The output of `get` is a document again.
     ensure!(
@@ -324,8 +321,9 @@ fn drill(market: &Market<'_>) -> Result<()> {
 
 /// A new user gets the key, and loses it again. Orders from before stay readable for the others.
 fn key_holders(market: &Market<'_>, request: &Canary) -> Result<()> {
+    // With need to know, a user without a role is refused.
     let reads = |context| {
-        market.run(context, "get order melde-db -o json").map(|text| request.occurs_in(text))
+        market.say(context, "get order melde-db -o json").map(|said| request.occurs_in(said.out))
     };
     let key = market.0.cli.new_key("user", "bea.key")?;
     market.run(CUSTOMER, &format!("create user bea --org kiel --key {key}"))?;

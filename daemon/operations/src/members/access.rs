@@ -103,5 +103,9 @@ async fn losers(client: &Client) -> Result<Vec<String>, Failure> {
         let named = losers.iter().copied().take(NAMED).chain((losers.len() > NAMED).then_some("…"));
         notes.extend((!losers.is_empty()).then(|| format!("  {name}: {}", listed(named))));
     }
+
+    if notes.len() == 1 {
+        notes = vec![t!("access-restricts-nobody")];
+    }
     Ok(notes)
 }

@@ -21,6 +21,7 @@ access-near-miss = Warnung: { $key } hat keine Wirkung. Die Einstellung heißt {
 confirm-settings = Diese Richtlinie vorschlagen?
 access-opens = Warnung: Das beendet Need-to-know, jeder Schlüssel liest dann wieder alles. Damit es bleibt, muss die Richtlinie federation „verbund.de/access: need-to-know“ behalten.
 access-restricts = Das schaltet Need-to-know ein. Diese Benutzer sehen dann nur noch den Anteil ihrer Organisation und verlieren Prüfprotokoll und Sicherungen:
+access-restricts-nobody = Das schaltet Need-to-know ein. Alle jetzigen Benutzer sehen weiterhin alles.
 access-keep-days = Jeder Standort löscht dann Einträge des Prüfprotokolls, die älter als { $days ->
     [one] ein Tag
    *[other] { $days } Tage

@@ -21,6 +21,7 @@ access-near-miss = warning: { $key } has no effect. The setting is called { $set
 confirm-settings = Propose this policy?
 access-opens = warning: this ends need-to-know, so every key reads everything again. To keep it, the policy federation must keep "verbund.de/access: need-to-know".
 access-restricts = This switches need-to-know on. These users will see only the share of their organisation, and lose the audit log and backups:
+access-restricts-nobody = This switches need-to-know on. All present users will still see everything.
 access-keep-days = Every site will delete audit records that are older than { $days ->
     [one] one day
    *[other] { $days } days

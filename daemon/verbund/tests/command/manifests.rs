@@ -130,8 +130,8 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
     ];
     scene.refused(numbers, &fields);
 
-    let large = format!("{ONE}data: {{a: {}}}\n", "x".repeat(300_000));
-    scene.refused(&large, &["the workload has 293 KiB; the limit is 256. Split it"]);
+    let large = format!("{ONE}data: {{a: {}}}\n", "x".repeat(9_000 << 10));
+    scene.refused(&large, &["the workload has 9000 KiB; the limit is 8192. Split it"]);
 
     // The same in German.
     let german = ["--lang", "de", "workload", "render", "-f", &scene.cli.text("amt.yaml")];
@@ -141,7 +141,7 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
             .call(&german)
             .expect(1)
             .err
-            .contains("das Fachverfahren hat 293 KiB; erlaubt sind 256. Aufteilen")
+            .contains("das Fachverfahren hat 9000 KiB; erlaubt sind 8192. Aufteilen")
     );
 }
 

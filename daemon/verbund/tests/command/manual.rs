@@ -116,7 +116,7 @@ impl Reader {
             ("hosting.yaml", _) => self.try_hosting(&path),
             ("federation.yaml", None) => {
                 let propose = format!("federation set-policy federation -f {}", path.display());
-                self.federation.scene.run("one", &propose).expect(0);
+                self.federation.scene.run("one", &propose).expect(8);
             }
             (file, Some("verbund.de/v1")) => self.apply(file),
             (file, Some(_)) => self.apply_manifests(file, &documents),

@@ -43,6 +43,13 @@ async fn id_of_a_deleted_user_leaves_the_data_directory() -> Result<()> {
     ensure!(set_settings(&federation, &settings)?.contains("older than 30 days"));
     ensure!(!id.below(&data)?.0.is_empty(), "the search does not find the id in the archive");
 
+    // Only records before a checkpoint are removed.
+    until_async("the checkpoint of the first segment", BOUND, || async {
+        ensure!(federation.status(0)?["checkpoint"].as_u64() >= Some(4_096));
+        Ok(())
+    })
+    .await?;
+
     federation.sites[0].terminate()?;
     clock::shift(directory.path(), 31)?;
     let cli = federation.cli.clone();
