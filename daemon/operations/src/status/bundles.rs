@@ -22,17 +22,24 @@ pub(super) async fn issues(
     placements: &[Arc<Placement>],
     clusters: &[Arc<Cluster>],
 ) -> Result<Vec<StatusIssue>, Failure> {
+    let site_of: BTreeMap<_, _> = clusters.iter().map(|one| (&one.name, &one.site)).collect();
+    let placements: BTreeMap<_, _> =
+        placements.iter().map(|one| (one.workload.as_str(), one)).collect();
+
+    // A standby's site can open the bundle. Keys are large, so they are read only if necessary.
+    let lacks_standby = |workload: &&Arc<Resource>| {
+        let placement = placements.get(workload.metadata.name.as_str());
+        placement.is_some_and(|one| one.copies.iter().all(|copy| copy.role != CopyRole::Standby))
+    };
     let key_of = |one: &Arc<Resource>| Some(format!("{}.{}", one.metadata.name, name_in(one)?));
-    let in_use: BTreeSet<String> = workloads.iter().filter_map(key_of).collect();
+    let in_use: BTreeSet<String> =
+        workloads.iter().filter(lacks_standby).filter_map(key_of).collect();
     if in_use.is_empty() {
         return Ok(Vec::new());
     }
 
-    let site_of: BTreeMap<_, _> = clusters.iter().map(|one| (&one.name, &one.site)).collect();
     let mut sites = lists.all_typed::<Site>(Kind::Site).await?;
     sites.retain(|site| site.standing.is_member() && site_of.values().any(|at| **at == site.name));
-    let placements: BTreeMap<_, _> =
-        placements.iter().map(|one| (one.workload.as_str(), one)).collect();
 
     let keys = lists.parts(Kind::Secret, &["workload", "recipients"]).await?;
     let mut without_spare = Vec::new();
