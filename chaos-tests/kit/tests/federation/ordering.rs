@@ -119,8 +119,9 @@ async fn bad_input_is_explained_in_both_languages() -> Result<()> {
     check(CUSTOMER, &ORDER.replace("plan: s", "plan: xl"), &["one of s, m"], &["möglich: s, m"])?;
     ensure!(market.get(CUSTOMER, "orders")?["items"] == json!([]));
 
-    market
-        .run(PROVIDER, &format!("apply --org o1 -f {}", market.file("template.yaml", TEMPLATE)?))?;
+    // Without a cluster, no site could be a recipient.
+    let template = market.file("template.yaml", TEMPLATE)?;
+    market.run(PROVIDER, &format!("apply --org o1 --seal=false -f {template}"))?;
     let wrong = DELIVERY.replace("command/2", "command/9").replace("  zugang: {", "  anderes: {");
     let said = market
         .say(PROVIDER, &format!("order serve -f {}", market.file("delivery.yaml", &wrong)?))?;
