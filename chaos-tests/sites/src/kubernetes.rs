@@ -51,7 +51,8 @@ pub(crate) async fn prepare(site: &Site, guards: Guards, allows_baseline: bool) 
                 .and_busybox()?
         }
     };
-    site.load(&image).await
+    site.load(&image).await?;
+    site.await_admission().await
 }
 
 /// Returns the image with the guard, rsync, stunnel, and `files`, a build of `verbund-files`.

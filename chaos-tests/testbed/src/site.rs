@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use kube::Client;
 use serde_json::Value;
@@ -153,6 +153,20 @@ impl Site {
         let mut command = self.kubectl_command(&["apply", "--server-side", "-f", "-"]);
         let manifest = manifest.to_owned();
         tokio::task::spawn_blocking(move || run_with(&mut command, &manifest)).await?
+    }
+
+    /// Waits until the API server enforces the last policy in `admission.yaml`, and with it all
+    /// earlier ones. It loads new policies only once per second.
+    pub async fn await_admission(&self) -> Result<()> {
+        let agent = "--as=system:serviceaccount:verbund-system:agent";
+        let forbidden = ["create", "namespace", "of-no-workload", "--dry-run=server", agent];
+
+        let is_enforced = async || {
+            let error = self.kubectl(&forbidden).await.err().context("nothing is refused yet")?;
+            ensure!(format!("{error:#}").contains("Verbund:"), "{error:#}");
+            Ok(())
+        };
+        until("the admission policies", is_enforced).await.map(drop)
     }
 
     /// Offers `count` persistent volumes of this size. When a claim is deleted, its volume is

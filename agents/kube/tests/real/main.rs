@@ -109,7 +109,8 @@ async fn prepare(site: &Site) -> Result<()> {
         site.apply(manifest).await?;
     }
     site.apply(samples::CLUSTER_KINDS).await?;
-    site.load(&Image::busybox()?).await
+    site.load(&Image::busybox()?).await?;
+    site.await_admission().await
 }
 
 /// Writes a kubeconfig for the agent's own ServiceAccount, which does not have the administrator's
