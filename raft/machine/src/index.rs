@@ -393,7 +393,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         }
         Object::EvidenceReview(held) => inventory.put_rejection(&held.value.evidence, held.changed),
         Object::Exception(held) => inventory.put_exception(&held.value),
-        Object::Secret(held) => inventory.put_secret(&held.value),
+        Object::Secret(held) => inventory.put_secret(Arc::clone(held)),
         Object::LicenceVeto(held) => inventory.put_veto(&held.value),
         Object::Hosting(held) => inventory.put_hosting(&held.value),
         _ => {}

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use verbund_model::resource::{
     Cluster, ClusterStanding, Consent, Coordinates, CopyRole, DistanceClass, EvidenceKind,
@@ -13,7 +12,7 @@ use verbund_model::{ClusterName, SecretName, SiteName};
 use crate::demand::{Demand, Shape};
 use crate::distance::{GEOREDUNDANT, WITH_REASON, kilometres};
 use crate::hosting::Shares;
-use crate::inventory::{Inventory, Recipients};
+use crate::inventory::{Inventory, Secrets, sealed_for};
 use crate::reason::{Compute, Reason};
 use crate::rule::Rule;
 use crate::view::ClusterView;
@@ -259,7 +258,7 @@ pub(crate) struct Subject<'a> {
     pub(crate) vetoes: Option<&'a imbl::OrdMap<SiteName, LicenceVeto>>,
     /// `None` if no site has a hosting.
     pub(crate) shares: Option<Rc<Shares<'a>>>,
-    pub(crate) secrets: Option<&'a imbl::OrdMap<SecretName, Arc<Recipients>>>,
+    pub(crate) secrets: Option<&'a Secrets>,
 }
 
 /// A search for a place for one copy of a workload.
@@ -392,12 +391,8 @@ fn secrets(seek: &Seek<'_>, view: &ClusterView<'_>) -> Option<Reason> {
         return None;
     }
     let opens = |name: &&SecretName| {
-        let sealed_for = seek
-            .subject
-            .secrets
-            .and_then(|all| all.get(*name))
-            .and_then(|to| to.get(view.site_name()));
-        sealed_for.zip(view.site).is_some_and(|(key, site)| *key == site.sealing_key)
+        let key = sealed_for(seek.subject.secrets, name, view.site_name());
+        key.zip(view.site).is_some_and(|(key, site)| *key == site.sealing_key)
     };
     let found: BTreeSet<SecretName> = needed.iter().filter(opens).cloned().collect();
     let missing = missing(needed, &found)?;

@@ -1,13 +1,13 @@
 //! An index of the state for planning. The holder of the state updates it with each change.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Cluster, Consent, CopyRole, DataCopy, Evidence, EvidenceKind, EvidenceSubject, Exception,
     Hosting, Lag, Lease, LicenceVeto, Millis, Organisation, PlacedCopy, Placement, Presence,
-    Replication, SealedSecret, Site, SiteFacts, Standing, StoredData, Workload,
+    Replication, SealedSecret, Site, SiteFacts, Standing, StoredData, Versioned, Workload,
 };
 use verbund_model::{
     ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName,
@@ -48,9 +48,7 @@ pub struct Inventory {
     exceptions: OrdMap<ExceptionName, Exception>,
     excepted: OrdMap<WorkloadName, OrdSet<ExceptionName>>,
     pub(crate) vetoes: OrdMap<WorkloadName, OrdMap<SiteName, LicenceVeto>>,
-    /// The secrets of each workload, with the sites to which they are sealed, and for which key of
-    /// theirs.
-    pub(crate) secrets: OrdMap<WorkloadName, OrdMap<SecretName, Arc<Recipients>>>,
+    pub(crate) secrets: OrdMap<WorkloadName, Secrets>,
     pub(crate) demands: OrdMap<WorkloadName, Arc<Demand>>,
     /// The shapes of the demands, each with the number of workloads that share it.
     shapes: OrdMap<Arc<Shape>, usize>,
@@ -69,8 +67,17 @@ pub struct Inventory {
     unsettled: OrdSet<WorkloadName>,
 }
 
-/// The sites that can open a secret, each with the key for which it was sealed.
-pub(crate) type Recipients = BTreeMap<SiteName, PublicKey>;
+/// The secrets of a workload.
+pub(crate) type Secrets = OrdMap<SecretName, Arc<Versioned<SealedSecret>>>;
+
+/// Returns the key of a site for which a secret is sealed. It may be a former one.
+pub(crate) fn sealed_for<'a>(
+    secrets: Option<&'a Secrets>,
+    name: &SecretName,
+    site: &SiteName,
+) -> Option<&'a PublicKey> {
+    Some(&secrets?.get(name)?.value.sealed.recipients.get(site)?.key)
+}
 
 /// The planner's data about a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -269,16 +276,10 @@ impl Inventory {
         forget(&mut self.vetoes, workload, site);
     }
 
-    /// Stores which sites can open a secret.
-    pub fn put_secret(&mut self, secret: &SealedSecret) {
-        let recipients = secret
-            .sealed
-            .recipients
-            .iter()
-            .map(|(site, to)| (site.clone(), to.key.clone()))
-            .collect();
-        let all = self.secrets.entry(secret.workload.clone()).or_default();
-        all.insert(secret.name.clone(), Arc::new(recipients));
+    /// Stores which sites can open a secret. Shares it, because a copy of 20 recipients has 4 KiB.
+    pub fn put_secret(&mut self, secret: Arc<Versioned<SealedSecret>>) {
+        let all = self.secrets.entry(secret.value.workload.clone()).or_default();
+        all.insert(secret.value.name.clone(), secret);
     }
 
     pub fn remove_secret(&mut self, workload: &WorkloadName, name: &SecretName) {
@@ -411,7 +412,7 @@ impl Inventory {
     pub fn has_copied_secrets(&self, workload: &WorkloadName, cluster: &ClusterName) -> bool {
         let opens = |secret: &SecretName| {
             let site = &self.clusters.get(cluster)?.site;
-            let key = self.secrets.get(workload)?.get(secret)?.get(site)?;
+            let key = sealed_for(self.secrets.get(workload), secret, site)?;
             Some(*key == self.sites.get(site)?.sealing_key)
         };
         let mut needed = self.demands.get(workload).into_iter().flat_map(|one| &one.copied_secrets);

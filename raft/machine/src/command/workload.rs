@@ -1,9 +1,11 @@
 //! Workloads. Applying one also places it, and deleting one waits for its last copy.
 
+use std::sync::Arc;
+
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, ExceptionSubject, FenceLevel, LicenceVeto, Millis,
-    Mode, Organisation, Placement, Workload,
+    Mode, Organisation, Placement, Versioned, Workload,
 };
 use verbund_model::{Accepted, Command, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -244,7 +246,9 @@ impl State {
         }
 
         inventory.put_workload(workload);
-        self.uploaded_key(workload).into_iter().for_each(|key| inventory.put_secret(key));
+        if let Some(value) = self.uploaded_key(workload).cloned() {
+            inventory.put_secret(Arc::new(Versioned { version: 0, created: 0, changed: 0, value }));
+        }
         self.ordered_consent(&workload.name)
             .iter()
             .for_each(|consent| inventory.put_consent(consent));

@@ -4,7 +4,9 @@
 use std::sync::Arc;
 
 use verbund_model::catalogue::{Order, OrderName};
-use verbund_model::resource::{Action, Der, ExceptionSubject, KeyOwner, UserRole, Versioned};
+use verbund_model::resource::{
+    Action, Der, ExceptionSubject, KeyOwner, UserRole, Versioned, Workload,
+};
 use verbund_model::view::Kind;
 use verbund_model::{KeyId, OrgName, UserId, WorkloadName};
 
@@ -131,15 +133,7 @@ impl State {
             |site| self.site(site).is_some_and(|it| member.is_staff_of(&it.value.organisation));
 
         whole_if(match object {
-            Object::Workload(held) if member.runs(&held.value.organisation, &held.value.name) => {
-                true
-            }
-            Object::Workload(held) => {
-                let workload = &held.value;
-                let is_seen = workload.customer.iter().any(|one| member.is_customer(one))
-                    || self.shares_or_takes(member, &workload.name);
-                return if is_seen { Sight::Outline } else { Sight::Hidden };
-            }
+            Object::Workload(held) => return self.sight_of_existing(member, &held.value),
             Object::Secret(held) => return self.sight_of_secret(member, &held.value.workload),
             Object::Verdict(_) if member.has_role() => return Sight::Outline,
             Object::OrganisationKey(held) if !member.is_staff_of(&held.value.organisation) => {
@@ -214,10 +208,20 @@ impl State {
 
     pub(super) fn sight_of_workload(&self, member: &Member, name: &WorkloadName) -> Sight {
         match self.workload(name) {
-            Some(held) => self.sight_of_party(member, &Object::Workload(Arc::clone(held))),
+            Some(held) => self.sight_of_existing(member, &held.value),
             None if self.shares_or_takes(member, name) => Sight::Outline,
             None => whole_if(self.is_owner(member, name)),
         }
+    }
+
+    fn sight_of_existing(&self, member: &Member, workload: &Workload) -> Sight {
+        if member.runs(&workload.organisation, &workload.name) {
+            return Sight::Whole;
+        }
+
+        let is_seen = workload.customer.iter().any(|one| member.is_customer(one))
+            || self.shares_or_takes(member, &workload.name);
+        if is_seen { Sight::Outline } else { Sight::Hidden }
     }
 
     /// Returns true if the member has ordered a service that shares the workload, or is asked to take

@@ -108,7 +108,8 @@ impl Case<'_> {
         let can_open = |secret: &SecretName| {
             let key = sealed
                 .and_then(|all| all.get(secret))
-                .and_then(|recipients| recipients.get(&cluster.site));
+                .and_then(|secret| secret.value.sealed.recipients.get(&cluster.site))
+                .map(|to| &to.key);
             key.is_some() && key == site.map(|site| &site.sealing_key)
         };
         let allowed = &self.demand.shape.sites;

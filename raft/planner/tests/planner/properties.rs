@@ -227,7 +227,7 @@ impl World {
                     let to = (*site..SITES).map(site_name).collect();
                     let text =
                         SecretText { workload, name: name("db"), to, before: BTreeSet::new() };
-                    self.inventory.put_secret(&text.secret());
+                    self.inventory.put_secret(text.secret());
                 }
             }
             Event::Exception { workload, approvals } => self.inventory.put_exception(&Exception {

@@ -2,6 +2,7 @@
 //! Everything that is left out has a default value.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde::Deserialize;
 use verbund_model::id::{ClusterName, Hash, KeyId, TicketName};
@@ -471,7 +472,7 @@ impl State {
         self.consents.iter().for_each(|consent| inventory.put_consent(consent));
         self.vetoes.iter().for_each(|veto| inventory.put_veto(veto));
         self.hostings.iter().for_each(|hosting| inventory.put_hosting(hosting));
-        self.secrets.iter().for_each(|text| inventory.put_secret(&text.secret()));
+        self.secrets.iter().for_each(|text| inventory.put_secret(text.secret()));
         for (number, text) in self.exceptions.iter().enumerate() {
             inventory.put_exception(&exception(name(&format!("exception-{number}")), text));
         }
@@ -479,12 +480,12 @@ impl State {
 }
 
 impl SecretText {
-    pub fn secret(&self) -> SealedSecret {
+    pub fn secret(&self) -> Arc<Versioned<SealedSecret>> {
         let for_key =
             |byte| Recipient { key: key_of(Algorithm::P384, byte), sealed: Der(vec![0; 145]) };
         let to = self.to.iter().map(|site| (site.clone(), for_key(7)));
         let before = self.before.iter().map(|site| (site.clone(), for_key(8)));
-        SealedSecret {
+        let value = SealedSecret {
             workload: self.workload.clone(),
             name: self.name.clone(),
             organisation: name("kommune"),
@@ -497,7 +498,8 @@ impl SecretText {
             delegated: false,
             values_since: 1,
             exposed: self.to.union(&self.before).cloned().collect(),
-        }
+        };
+        Arc::new(Versioned { version: 1, created: NOW, changed: NOW, value })
     }
 }
 
