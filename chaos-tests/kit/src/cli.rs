@@ -195,7 +195,8 @@ impl UserCli {
             .stdin(Stdio::null())
             .env_clear();
         // Lets any suite run its workloads from bundles.
-        if std::env::var_os("VERBUND_KIT_SEAL").is_some() && arguments.contains(&"apply") {
+        let applies_files = arguments.contains(&"apply") && arguments.contains(&"-f");
+        if applies_files && std::env::var_os("VERBUND_KIT_SEAL").is_some() {
             command.arg("--seal");
         }
         for name in ["PATH", "TMPDIR", "RUST_BACKTRACE"] {
