@@ -64,14 +64,7 @@ pub fn none(kind: Kind, name: &str) -> Failure {
 /// Returns the same failure, with a hint if the name is that of a site's cluster, or of a cluster's
 /// site.
 pub async fn missing(client: &Client, kind: Kind, name: &str) -> Failure {
-    let mut failure = none(kind, name);
-    if client.sees_part() {
-        let what = format!("{}/{name}", kind.plural());
-        failure = Failure::new(t!("access-none-in-share", what = what))
-            .remedy(t!("resource-none-remedy", kind = kind.plural()))
-            .of_kind(ProblemKind::NotFound);
-    }
-
+    let failure = none(kind, name);
     match client.other_kind(kind, name).await {
         Some(hint) => failure.remedy(hint),
         None => failure,

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::io::{self, BufRead as _, IsTerminal as _, Read as _, Write as _};
 use std::sync::Arc;
 
+use verbund_api::ProblemKind;
 use verbund_api::port::Consistency;
 use verbund_client::context::{Context, Contexts};
 use verbund_client::exit::Exit;
@@ -12,6 +13,8 @@ use verbund_client::paths::Paths;
 use verbund_client::{Change, Client, Settings, say};
 use verbund_keys::PassphraseSource;
 use verbund_model::Accepted;
+use verbund_model::resource::Policy;
+use verbund_model::view::Kind;
 use verbund_operations::changes::outcome;
 use verbund_operations::members::job::{Access, Job};
 use verbund_site::passphrases::Passphrases;
@@ -96,6 +99,20 @@ impl App {
         }
         let client = self.client_of(JOB, signed_in.context()?, paths).with_author(author);
         Ok(Some(Arc::clone(self.job.borrow_mut().insert(Arc::new(client)))))
+    }
+
+    /// Adds to a failure about a missing resource that it may only be hidden from this key.
+    pub async fn with_share(&self, failure: Failure) -> Failure {
+        let client = self.used.borrow().clone().or_else(|| self.job.borrow().clone());
+        let Some(client) = client.filter(|_| failure.kind() == Some(ProblemKind::NotFound)) else {
+            return failure;
+        };
+
+        // A refusal does not name the share, but the answer to any lookup does.
+        if client.share().is_none() {
+            let _answer = client.get_stale(Kind::Policy, Policy::FEDERATION).await;
+        }
+        if client.sees_part() { failure.and_remedy(&t!("access-maybe-hidden")) } else { failure }
     }
 
     /// Updates what the context knows about other sites. Called after each successful command.

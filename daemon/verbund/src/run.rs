@@ -39,7 +39,10 @@ pub async fn run(cli: Cli, matches: &ArgMatches) -> Result<Exit, Failure> {
         Written::Nothing => Ok(()),
     };
 
-    let exit = done?;
+    let exit = match done {
+        Ok(exit) => exit,
+        Err(failure) => return Err(app.with_share(failure).await),
+    };
     handed_over?;
     app.keep_learning().await;
     Ok(exit)

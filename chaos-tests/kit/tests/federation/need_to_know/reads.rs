@@ -149,7 +149,9 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
         "role",
     )?;
 
-    expect(federation, "stadt", "get workload geheim-akte", 1, "in the share that this key sees")?;
+    for command in ["get workload", "describe workload", "why", "logs", "failover --yes"] {
+        expect(federation, "stadt", &format!("{command} {WORKLOAD}"), 1, "may exist outside it")?;
+    }
     let refused =
         expect(federation, "stadt", &format!("apply {taken} --org stadt"), 6, "another name")?;
     ensure!(!refused.contains("justiz"), "{refused}");
