@@ -61,13 +61,14 @@ fn neighbour_gets_no_host_in_plain_or_sealed_manifests() {
     let refused = seal("login.example").expect(1).all();
     assert!(refused.contains("login.example, which fach does not claim"), "{refused}");
     seal("a.example").expect(0);
-    scene.until("get workloads", |_| host(&nord, "hidden") == "a.example");
+    let serves = || nord.simulated.serving().contains_key(&"fach".parse::<WorkloadName>().unwrap());
+    scene.until("get workloads", |_| host(&nord, "hidden") == "a.example" && serves());
 
     // The sealed Ingress loses its claim, which only the site can notice.
     apply(&[ingress("plain", "b.example")]).expect(0);
     scene.until("describe workload fach", |said| said.out.contains("does not claim"));
     assert_eq!(host(&nord, "plain"), "a.example");
-    assert!(nord.simulated.serving().contains_key(&"fach".parse::<WorkloadName>().unwrap()));
+    assert!(serves());
 }
 
 #[test]
