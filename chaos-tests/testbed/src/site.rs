@@ -156,7 +156,7 @@ impl Site {
     }
 
     /// Waits until the API server enforces the last policy in `admission.yaml`, and with it all
-    /// earlier ones. It loads new policies only once per second.
+    /// earlier ones. It loads new policies with a delay.
     pub async fn await_admission(&self) -> Result<()> {
         let agent = "--as=system:serviceaccount:verbund-system:agent";
         let forbidden = ["create", "namespace", "of-no-workload", "--dry-run=server", agent];

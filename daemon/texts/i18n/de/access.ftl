@@ -11,7 +11,7 @@ found-need-to-know = In diesem Verbund liest jeder Schlüssel nur, was seine Rol
 found-access-differs = --need-to-know widerspricht „verbund.de/access“ in der Richtlinie der Beschreibung
 
 access-hidden = Dieser Verbund zeigt jedem Schlüssel nur seinen Anteil; es kann also weitere geben.
-access-maybe-hidden = Dieser Schlüssel sieht nur seinen Anteil am Verbund. Außerhalb davon kann es den Namen geben.
+access-maybe-hidden = Vielleicht gibt es den Namen trotzdem: Dieser Schlüssel sieht nur seinen Anteil am Verbund.
 access-all-remedy = Den Kontext eines Plattformbetreibers dieses Standorts verwenden.
 access-own-workloads = Das zählt nur die Fachverfahren, die dieser Schlüssel sieht.
 access-needs-format = die Einstellungen „verbund.de/…“ gelten erst ab Log-Format { $format }

@@ -11,7 +11,7 @@ found-need-to-know = Each key in this federation reads only what its roles need.
 found-access-differs = --need-to-know contradicts "verbund.de/access" in the policy of the description
 
 access-hidden = This federation shows each key only its share, so others may exist.
-access-maybe-hidden = This key sees only its share of the federation. The name may exist outside it.
+access-maybe-hidden = It may exist anyway: this key sees only its share of the federation.
 access-all-remedy = Use the context of a Plattformbetreiber of this site.
 access-own-workloads = This counts only the workloads that this key sees.
 access-needs-format = the settings "verbund.de/…" count only from log format { $format } on

@@ -1,6 +1,9 @@
-//! The id of a deleted user leaves both logs once the federation's retention period has passed.
+//! The id of a deleted user leaves the logs and the stored rows after the retention period.
+
+use std::path::Path;
 
 use anyhow::{Result, ensure};
+use redb::{ReadableDatabase as _, ReadableTable as _, TableDefinition};
 use serde_json::json;
 use verbund_kit::canary::Canary;
 use verbund_kit::federation::COORDINATOR;
@@ -14,7 +17,7 @@ const LATER_ENTRIES: u64 = 4_200;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
-async fn id_of_a_deleted_user_leaves_the_logs() -> Result<()> {
+async fn id_of_a_deleted_user_leaves_the_logs_and_the_rows() -> Result<()> {
     let directory = tempfile::tempdir()?;
     let settings = Settings {
         need_to_know: true,
@@ -56,8 +59,8 @@ async fn id_of_a_deleted_user_leaves_the_logs() -> Result<()> {
     federation.sites[0].launch(&cli)?;
     until_async("the removal of the id", BOUND, || async {
         let (mut found, _) = id.below(&data)?;
-        // Its free pages can keep deleted rows. The state machine's tests check the rows.
-        found.retain(|file| !std::path::Path::new(file).ends_with("state.redb"));
+        // Its free pages can keep deleted rows. Its present rows are searched below.
+        found.retain(|file| !file.ends_with("state.redb"));
         ensure!(found.is_empty(), "{found:?}\n{}", federation.logs());
         Ok(())
     })
@@ -66,5 +69,23 @@ async fn id_of_a_deleted_user_leaves_the_logs() -> Result<()> {
     expect(&federation, COORDINATOR, "audit export --out rest.audit", 0, "")?;
     let verify = ["audit", "verify", "rest.audit", "--federation", &federation.id.to_string()];
     ensure!([0, 4].contains(&cli.say(&verify)?.code), "{:?}", cli.say(&verify)?);
+
+    federation.sites[0].terminate()?;
+    let rows = rows(&data.join("state/state.redb"))?;
+    ensure!(Canary::of("justiz".to_owned()).occurs_in(&rows), "the search finds nothing");
+    ensure!(!id.occurs_in(&rows), "a stored row has the id");
     Ok(())
+}
+
+/// Returns the keys and values of all rows in the state of a stopped daemon.
+fn rows(file: &Path) -> Result<Vec<u8>> {
+    let database = redb::Database::open(file)?;
+    let table = TableDefinition::<&[u8], (u32, &[u8])>::new("state");
+
+    let mut bytes = Vec::new();
+    for row in database.begin_read()?.open_table(table)?.iter()? {
+        let (key, value) = row?;
+        bytes.extend([key.value(), value.value().1].concat());
+    }
+    Ok(bytes)
 }

@@ -150,7 +150,7 @@ fn hidden_is_not_missing(federation: &Federation, without_role: &str) -> Result<
     )?;
 
     for command in ["get workload", "describe workload", "why", "logs", "failover --yes"] {
-        expect(federation, "stadt", &format!("{command} {WORKLOAD}"), 1, "may exist outside it")?;
+        expect(federation, "stadt", &format!("{command} {WORKLOAD}"), 1, "It may exist anyway")?;
     }
     let refused =
         expect(federation, "stadt", &format!("apply {taken} --org stadt"), 6, "another name")?;
