@@ -76,10 +76,11 @@ impl Machine {
         let site = self.site;
         let [peers, api, metrics, agents, names] =
             [self.peer_port, API, METRICS, AGENTS, NAMES].map(|port| self.address(port));
+        // No record expires, but each start replaces the state's file amid the faults.
         let config = format!(
             "dataDir: {}\nsite: s{site}\npassphraseSource: file:{}\nlowDiskBytes: 64MiB\nrules: {{validSeconds: {EVIDENCE_SECONDS}}}\n\
              listen: {{peers: ['{peers}'], admin: ['{api}'], metrics: ['{metrics}'], agents: ['{agents}'], names: ['{names}']}}\n\
-             advertise: ['{peers}', 'api={api}']\n",
+             advertise: ['{peers}', 'api={api}']\narchive: {{keepDays: 3650}}\n",
             self.data().display(),
             cli.passphrase_file().display(),
         );

@@ -3,9 +3,11 @@
 //! Before old records are deleted, they are replayed up to a checkpoint. The result must have the
 //! head that a majority of sites signed there. So only proven records are deleted, and the archive
 //! then begins with the replayed state.
+//!
+//! The state's file keeps deleted resources in its free pages, so it is replaced once a day.
 
 use std::io;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio::sync::watch;
 use verbund_identity::SignedHead;
@@ -19,27 +21,53 @@ use verbund_audit::carry_out;
 
 /// Interval between two checks for old records.
 const POLL_INTERVAL: Duration = Duration::from_secs(3600);
+/// Interval between two replacements of the state's file.
+const REWRITE_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 const DAY: Millis = 24 * 3600 * 1000;
 /// Number of records that are read together. Between two batches, the task notices if the store was
 /// closed.
 const BATCH: u64 = 1024;
 
-/// Deletes expired audit records, until the daemon stops. `own_days` is the site's setting.
+/// Deletes expired audit records and the remains of deleted resources, until the daemon stops.
+/// `own_days` is the site's setting.
 pub async fn run(
     node: NodeHandle,
     genesis: Vec<u8>,
     own_days: Option<u64>,
     mut stop: watch::Receiver<bool>,
 ) {
+    // The first replacement is due at once, so that restarts cannot postpone it.
+    let mut rewrite_at = Instant::now();
+
     loop {
-        if let Some(days) = days(&node, own_days) {
+        let days = days(&node, own_days);
+        if let Some(days) = days {
             delete_expired(&node, genesis.clone(), days).await;
         }
+
+        let rewrite_and_wait = async {
+            if days.is_some() && rewrite_at <= Instant::now() && rewrite_image(&node).await {
+                rewrite_at = Instant::now() + REWRITE_INTERVAL;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        };
         tokio::select! {
-            () = tokio::time::sleep(POLL_INTERVAL) => {}
+            biased;
             _ = stop.wait_for(|stop| *stop) => return,
+            () = rewrite_and_wait => {}
         }
     }
+}
+
+/// Replaces the state's file. Returns true if it succeeded.
+async fn rewrite_image(node: &NodeHandle) -> bool {
+    let result = node.rewrite_image().await;
+    match &result {
+        Ok(()) => tracing::info!("the state's file has no remains of deleted resources"),
+        Err(error) => tracing::error!(%error,
+            "cannot replace the state's file, which may keep deleted resources; retrying in an hour"),
+    }
+    result.is_ok()
 }
 
 async fn delete_expired(node: &NodeHandle, genesis: Vec<u8>, days: u64) {

@@ -23,6 +23,7 @@ use verbund_tls::Trust;
 
 use crate::consensus::archive_start::ArchiveStart;
 use crate::consensus::raft::Raft;
+use crate::consensus::raft::image::Durable;
 use crate::consensus::read::{ReadError, Reads};
 use crate::consensus::submit::{SubmitError, Submitted, Submitter};
 use crate::directives::DirectiveHandler;
@@ -55,6 +56,7 @@ pub(crate) struct Inner {
     pub(crate) feed: Arc<Feed>,
     pub(crate) archive: Arc<Archive>,
     pub(crate) archive_start: ArchiveStart,
+    pub(crate) durable: Durable,
     pub(crate) disk: Arc<DiskWatch>,
     pub(crate) store: Mutex<Option<Store>>,
     pub(crate) tasks: Tasks,
@@ -239,6 +241,13 @@ impl NodeHandle {
     pub async fn take_snapshot(&self) {
         // It fails only if Raft has stopped. Then there is nothing to write.
         let _ = self.0.raft.trigger().snapshot().await;
+    }
+
+    /// Replaces the state's file with a new one, which has no remains of deleted resources. If that
+    /// fails, the old file stays in use.
+    pub async fn rewrite_image(&self) -> std::io::Result<()> {
+        let durable = self.0.durable.clone();
+        tokio::task::spawn_blocking(move || durable.rewrite()).await?
     }
 
     /// Hands leadership to `node`, if this node leads. The other node must still win the election.

@@ -141,7 +141,7 @@ impl NodeHandle {
             disk: disk.clone(),
             helpers: Arc::new(helpers(&local)),
             raft: raft.clone(),
-            durable,
+            durable: durable.clone(),
             receiving: Receiving::default(),
         };
 
@@ -214,6 +214,7 @@ impl NodeHandle {
 
         let node = Self(Arc::new(Inner {
             archive_start: ArchiveStart::of(&store, local.federation),
+            durable,
             tasks: Tasks::new(raft.clone()),
             local,
             raft,

@@ -4,6 +4,7 @@ use std::fmt;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{PoisonError, RwLock};
 
 use redb::{
@@ -25,17 +26,26 @@ type Unusable = fn(PathBuf, String) -> OpenError;
 pub(crate) struct Database {
     /// `None` once the store is closed.
     redb: RwLock<Option<redb::Database>>,
+    /// Ends [`Self::replace`] early, so that closing does not wait for it.
+    is_closing: AtomicBool,
     fatal: Fatal,
 }
 
 impl Database {
-    /// Opens an existing database and checks its integrity.
+    fn new(redb: redb::Database, fatal: Fatal) -> Self {
+        Self { redb: RwLock::new(Some(redb)), is_closing: AtomicBool::new(false), fatal }
+    }
+
+    /// Opens an existing database and checks its integrity. Removes an unfinished replacement.
     pub(crate) fn open(
         path: &Path,
         fatal: Fatal,
         fault: Option<&FaultDisk>,
         unusable: Unusable,
     ) -> Result<Self, OpenError> {
+        let part = part_of(path);
+        remove_if_there(&part).map_err(OpenError::io("removing", &part))?;
+
         let file = match StoredFile::open(path, fault) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 return Err(unusable(path.to_owned(), "the file is missing".to_owned()));
@@ -50,7 +60,7 @@ impl Database {
 
         let opened = builder().set_check_integrity_on_open(true).create_with_backend(Backend(file));
         let redb = opened.map_err(|error| unusable(path.to_owned(), error.to_string()))?;
-        Ok(Self { redb: RwLock::new(Some(redb)), fatal })
+        Ok(Self::new(redb, fatal))
     }
 
     /// Creates a database, replacing an existing one. The new database is complete and durable, or
@@ -62,9 +72,8 @@ impl Database {
         unusable: Unusable,
         fill: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
     ) -> Result<Self, OpenError> {
-        let part = path.with_extension("redb.part");
-        remove_if_there(&part).map_err(OpenError::io("removing", &part))?;
-        let file = StoredFile::create(&part, fault.0).map_err(OpenError::io("creating", &part))?;
+        let part = part_of(path);
+        let file = create_empty(&part, fault.0).map_err(OpenError::io("creating", &part))?;
 
         let filled = || -> Result<redb::Database, redb::Error> {
             let redb = builder().create_with_backend(Backend(file))?;
@@ -76,7 +85,46 @@ impl Database {
         fs::rename(&part, path).map_err(OpenError::io("renaming to", path))?;
         let dir = path.parent().unwrap_or(path);
         sync_dir(dir, fault.1).map_err(OpenError::io("syncing", dir))?;
-        Ok(Self { redb: RwLock::new(Some(redb)), fatal })
+        Ok(Self::new(redb, fatal))
+    }
+
+    /// Replaces the file at `path` with a new one, completely or not at all. Calls `fill` in a new
+    /// transaction each time, until it returns false. Reads and writes wait meanwhile.
+    ///
+    /// Fails if the new file cannot be written; the old one then stays in use. Stops the store if
+    /// the new name cannot be made durable.
+    pub(crate) fn replace(
+        &self,
+        path: &Path,
+        fault: (Option<&FaultDisk>, Option<&FaultDisk>),
+        mut fill: impl FnMut(&WriteTransaction) -> Result<bool, redb::Error>,
+    ) -> io::Result<()> {
+        let mut current = self.redb.write().unwrap_or_else(PoisonError::into_inner);
+        self.check_open()?;
+
+        let part = part_of(path);
+        let mut filled = || -> Result<redb::Database, redb::Error> {
+            let redb = builder().create_with_backend(Backend(create_empty(&part, fault.0)?))?;
+            let mut has_more = true;
+            while has_more {
+                commit(&redb, |transaction| {
+                    has_more = fill(transaction)?;
+                    Ok(true)
+                })?;
+                self.check_open()?;
+            }
+
+            fs::rename(&part, path)?;
+            Ok(redb)
+        };
+        let redb = filled().inspect_err(|_| drop(fs::remove_file(&part)));
+        *current = Some(redb.map_err(io::Error::other)?);
+
+        // If the old file came back after a power loss, it would lack all later writes.
+        sync_dir(path.parent().unwrap_or(path), fault.1).inspect_err(|error| {
+            let what = format!("replacing {}", path.display());
+            self.fatal.trip(&StoreFailure::Failed { what, why: error.to_string() });
+        })
     }
 
     /// Calls `work` with a consistent snapshot of the database.
@@ -103,7 +151,15 @@ impl Database {
 
     /// Closes the database. Later calls return that the store is closed.
     pub(crate) fn close(&self) {
+        self.is_closing.store(true, Ordering::Relaxed);
         drop(self.redb.write().unwrap_or_else(PoisonError::into_inner).take());
+    }
+
+    fn check_open(&self) -> io::Result<()> {
+        if self.is_closing.load(Ordering::Relaxed) {
+            return Err(io::Error::other(StoreFailure::Closed));
+        }
+        self.fatal.check().map_err(io::Error::other)
     }
 
     fn with<T>(
@@ -111,8 +167,9 @@ impl Database {
         what: fmt::Arguments<'_>,
         work: impl FnOnce(&redb::Database) -> Result<T, redb::Error>,
     ) -> Result<T, StoreFailure> {
-        self.fatal.check()?;
         let redb = self.redb.read().unwrap_or_else(PoisonError::into_inner);
+        // The store may have stopped while this call waited for a replacement.
+        self.fatal.check()?;
         let redb = redb.as_ref().ok_or(StoreFailure::Closed)?;
         work(redb).map_err(|error| {
             let failure = StoreFailure::Failed { what: what.to_string(), why: error.to_string() };
@@ -120,6 +177,16 @@ impl Database {
             failure
         })
     }
+}
+
+/// Returns the name that a new database has until it is complete.
+fn part_of(path: &Path) -> PathBuf {
+    path.with_extension("redb.part")
+}
+
+fn create_empty(path: &Path, fault: Option<&FaultDisk>) -> io::Result<StoredFile> {
+    remove_if_there(path)?;
+    StoredFile::create(path, fault)
 }
 
 fn builder() -> redb::Builder {

@@ -7,6 +7,9 @@ use std::path::Path;
 
 use crate::fault::FaultDisk;
 
+/// Extension of a file that [`write_file`] has not finished.
+const UNFINISHED: &str = "new";
+
 /// Makes the file names in a directory durable.
 pub(crate) fn sync_dir(dir: &Path, fault: Option<&FaultDisk>) -> io::Result<()> {
     let handle = File::open(dir)?;
@@ -35,13 +38,24 @@ pub fn write_file(
     write: impl FnOnce(&mut File) -> io::Result<()>,
 ) -> io::Result<()> {
     let dir = path.parent().unwrap_or_else(|| Path::new("."));
-    let temporary = path.with_extension("new");
+    let temporary = path.with_extension(UNFINISHED);
     let mut file = File::create(&temporary)?;
     write(&mut file).inspect_err(|_| drop(fs::remove_file(&temporary)))?;
     sync_file(&file, fault)?;
     drop(file);
     fs::rename(&temporary, path)?;
     sync_dir(dir, fault)
+}
+
+/// Removes what interrupted calls of [`write_file`] have left in a directory.
+pub(crate) fn remove_unfinished(dir: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == UNFINISHED) {
+            fs::remove_file(&path)?;
+        }
+    }
+    Ok(())
 }
 
 /// Removes a file if it exists.

@@ -86,6 +86,12 @@ impl DiskWatch {
         self.free_bytes() >= bytes.saturating_add(self.low_water / 2)
     }
 
+    /// Measures the free space, and returns true if it would not be low after writing `bytes`.
+    pub(crate) fn can_spare(&self, bytes: u64) -> bool {
+        self.refresh();
+        self.free_bytes() >= bytes.saturating_add(self.low_water)
+    }
+
     /// Returns true if the free space was low when last measured. Costs one atomic load.
     pub fn is_low(&self) -> bool {
         self.low.load(Ordering::Relaxed)

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use redb::{ReadableTable as _, TableDefinition, TableError};
 
 use crate::database::Database;
+use crate::directory::sync_dir;
 use crate::disk::DiskWatch;
 use crate::failure::{Fatal, OpenError, StoreFailure};
 use crate::fault::FaultDisk;
@@ -46,6 +47,8 @@ pub struct Image(Arc<Shared>);
 
 struct Shared {
     database: Database,
+    path: PathBuf,
+    fault: Option<FaultDisk>,
     disk: Arc<DiskWatch>,
 }
 
@@ -56,9 +59,12 @@ impl Image {
         fault: Option<&FaultDisk>,
         disk: Arc<DiskWatch>,
     ) -> Result<Self, OpenError> {
-        let database =
-            Database::open(&dir.join(NAME), fatal, fault.map(FaultDisk::image).as_ref(), unusable)?;
-        Ok(Self(Arc::new(Shared { database, disk })))
+        // An earlier process may have been killed before the name of a new file was durable.
+        sync_dir(dir, fault).map_err(OpenError::io("syncing", dir))?;
+
+        let (path, below) = (dir.join(NAME), fault.map(FaultDisk::image));
+        let database = Database::open(&path, fatal, below.as_ref(), unusable)?;
+        Ok(Self(Arc::new(Shared { database, path, fault: fault.cloned(), disk })))
     }
 
     /// Returns true if `dir` contains an image, even a damaged one.
@@ -102,6 +108,40 @@ impl Image {
         })?;
 
         if written { Ok(()) } else { Err(ImageError::NoRoom { free: self.0.disk.free_bytes() }) }
+    }
+
+    /// Replaces all rows with these, in a new file. That removes the deleted rows which the free
+    /// pages of the old file still contain. Blocks on the disk.
+    ///
+    /// Fails if the new file would make the disk low, or cannot be written. The old one then stays
+    /// in use.
+    pub fn replace(
+        &self,
+        version: u32,
+        rows: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>,
+    ) -> io::Result<()> {
+        let Shared { database, path, fault, disk } = &*self.0;
+        let (mut rows, below) = (rows.into_iter(), fault.as_ref().map(FaultDisk::image));
+
+        // The transactions are small, because the log's syncs would wait for one large sync.
+        database.replace(path, (below.as_ref(), fault.as_ref()), |transaction| {
+            if !disk.can_spare(MAX_GROWTH) {
+                let why = format!(
+                    "not enough disk space for a second copy of the state ({} bytes free); free \
+                     some space",
+                    disk.free_bytes()
+                );
+                return Err(io::Error::new(io::ErrorKind::StorageFull, why).into());
+            }
+
+            let (mut table, mut written) = (transaction.open_table(ROWS)?, 0);
+            while written < CHECK_INTERVAL {
+                let Some((key, row)) = rows.next() else { return Ok(false) };
+                table.insert(&key[..], (version, &row[..]))?;
+                written += ROW_OVERHEAD + key.len() + row.len();
+            }
+            Ok(true)
+        })
     }
 
     /// Calls `take` with key, version and bytes of each row, ordered by key. Blocks on the disk.

@@ -16,7 +16,8 @@
 //! **Durability** (invariants I2, I13, I15): whatever was acknowledged is on the disk. After damage
 //! or a failed fsync the node stops and does not vote. The first failed fsync stops the whole store
 //! and calls `on_fatal` once. The next open then copies the log to a new file before using it,
-//! because the page cache may still show data that the disk has lost.
+//! because the page cache may still show data that the disk has lost. Only a new file that is not
+//! in use yet, such as `state.redb.part`, is discarded instead.
 //!
 //! Payloads, votes, memberships and records are opaque bytes here.
 //!

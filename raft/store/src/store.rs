@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::archive::{Archive, ArchiveOptions};
-use crate::directory::{make_dir, replace_file, sync_dir};
+use crate::directory::{make_dir, remove_unfinished, replace_file, sync_dir};
 use crate::disk::{DiskWatch, FreeSpace};
 use crate::failure::{Fatal, OnFatal, OpenError};
 use crate::fault::FaultDisk;
@@ -233,7 +233,9 @@ impl Store {
         // name was durable. Audit records are removed once their state is in this directory.
         let made =
             make_dir(&starts, fault.as_ref()).and_then(|()| sync_dir(&starts, fault.as_ref()));
-        made.map_err(OpenError::io("creating", starts))?;
+        made.map_err(OpenError::io("creating", &starts))?;
+        remove_unfinished(&starts)
+            .map_err(OpenError::io("removing unfinished files from", starts))?;
 
         let mut format = marker.format;
         let tables = if format >= TABLES {

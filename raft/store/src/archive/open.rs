@@ -7,7 +7,7 @@ use std::path::Path;
 use super::current::Current;
 use super::segment::{HEAD, Scan, Segment, Step, parse_name};
 use super::{ArchiveError, ArchiveOptions, Inner, checkpoint};
-use crate::directory::{make_dir, sync_dir};
+use crate::directory::{make_dir, remove_unfinished, sync_dir};
 use crate::failure::OpenError;
 use crate::fault::FaultDisk;
 
@@ -64,13 +64,11 @@ pub(super) fn load(
 
 /// Lists the segment files as (first, end, finished), and removes leftovers of interrupted writes.
 fn list(dir: &Path) -> Result<Vec<(u64, u64, bool)>, OpenError> {
+    remove_unfinished(dir).map_err(OpenError::io("removing unfinished files from", dir))?;
+
     let mut found = Vec::new();
     for entry in fs::read_dir(dir).map_err(OpenError::io("listing", dir))? {
         let path = entry.map_err(OpenError::io("listing", dir))?.path();
-        if path.extension().is_some_and(|extension| extension == "new") {
-            fs::remove_file(&path).map_err(OpenError::io("removing", &path))?;
-            continue;
-        }
         found.extend(path.file_name().and_then(|name| name.to_str()).and_then(parse_name));
     }
     Ok(found)

@@ -1,4 +1,4 @@
-//! The state's image: atomic writes, and disk space reserved for the log.
+//! The state's image: atomic writes and replacements, and disk space reserved for the log.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -176,4 +176,144 @@ fn image_leaves_disk_space_for_the_log() {
     free.store(1 << 40, Ordering::SeqCst);
     write(store.image(), 2).unwrap();
     assert_eq!(rows(store.image()), state(2));
+}
+
+/// Enough rows for several transactions of a replacement.
+fn large_state() -> Rows {
+    (0..700_u64).map(|number| (number.to_be_bytes().to_vec(), (1, vec![0xee; 3000]))).collect()
+}
+
+fn pairs(rows: Rows) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
+    rows.into_iter().map(|(key, (_, row))| (key, row))
+}
+
+fn has_part(dir: &Path) -> bool {
+    dir.join("state.redb.part").exists()
+}
+
+#[test]
+fn replacement_removes_deleted_rows_from_the_file() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create(dir.path());
+    let is_in_file = || {
+        let file = fs::read(dir.path().join("state.redb")).unwrap();
+        file.windows(16).any(|bytes| bytes == b"erika-mustermann")
+    };
+
+    write(store.image(), 1).unwrap();
+    store.image().write(1, [(b"user".to_vec(), Some(b"erika-mustermann".to_vec()))]).unwrap();
+    store.image().write(1, [(b"user".to_vec(), None)]).unwrap();
+    assert!(is_in_file(), "control: a free page keeps the deleted row");
+
+    store.image().replace(1, pairs(rows(store.image()))).unwrap();
+    assert!(!is_in_file() && !has_part(dir.path()));
+    assert_eq!(rows(store.image()), state(1));
+}
+
+#[test]
+fn writes_after_a_replacement_survive_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create(dir.path());
+
+    store.image().replace(1, pairs(state(1))).unwrap();
+    write(store.image(), 2).unwrap();
+    store.close().unwrap();
+
+    assert_eq!(rows(open(dir.path()).unwrap().image()), state(2));
+}
+
+#[test]
+fn replacement_is_atomic_under_power_loss() {
+    for at_sync in 1.. {
+        let (dir, disk) = (tempfile::tempdir().unwrap(), FaultDisk::new());
+        let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
+        write(store.image(), 1).unwrap();
+
+        disk.image().power_off_at_sync(at_sync);
+        let is_replaced = store.image().replace(1, pairs(large_state())).is_ok();
+        drop(store);
+        lose_power(&disk.image(), dir.path(), "state.redb", at_sync);
+
+        let expected = if is_replaced { large_state() } else { state(1) };
+        assert!(rows(open(dir.path()).unwrap().image()) == expected, "sync {at_sync}");
+
+        if is_replaced {
+            assert!(at_sync > 6, "three transactions need more syncs than {at_sync}");
+            break;
+        }
+    }
+}
+
+#[test]
+fn open_removes_an_unfinished_replacement() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create(dir.path());
+    write(store.image(), 1).unwrap();
+    store.close().unwrap();
+    fs::write(dir.path().join("state.redb.part"), "erika-mustermann").unwrap();
+
+    assert_eq!(rows(open(dir.path()).unwrap().image()), state(1));
+    assert!(!has_part(dir.path()));
+}
+
+#[test]
+fn failed_replacement_keeps_the_old_file_in_use() {
+    let (dir, disk) = (tempfile::tempdir().unwrap(), FaultDisk::new());
+    let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
+    write(store.image(), 1).unwrap();
+
+    disk.image().short_write(20);
+    store.image().replace(1, pairs(large_state())).unwrap_err();
+
+    assert!(rows(store.image()) == state(1) && !has_part(dir.path()));
+    write(store.image(), 2).unwrap();
+}
+
+#[test]
+fn store_stops_if_the_new_name_is_not_durable() {
+    let (dir, disk) = (tempfile::tempdir().unwrap(), FaultDisk::new());
+    let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
+
+    disk.fail_plain_sync(1);
+    store.image().replace(1, pairs(state(1))).unwrap_err();
+
+    assert!(matches!(write(store.image(), 2), Err(ImageError::Store(_))));
+}
+
+#[test]
+fn replacement_ends_before_the_disk_is_low() {
+    let dir = tempfile::tempdir().unwrap();
+    let free = Arc::new(AtomicU64::new(1 << 40));
+    let seen = free.clone();
+    let free_space = Arc::new(move |_: &Path| Ok(seen.load(Ordering::SeqCst)));
+    let options = StoreOptions { low_water: 1 << 30, free_space, ..StoreOptions::default() };
+    let store = Store::create(dir.path(), header(), options).unwrap();
+    write(store.image(), 1).unwrap();
+
+    let filling = pairs(large_state()).inspect(|_| free.store(1 << 30, Ordering::SeqCst));
+    let refused = store.image().replace(1, filling).unwrap_err();
+
+    assert!(refused.to_string().contains("not enough disk space"), "{refused}");
+    assert!(!has_part(dir.path()));
+    assert_eq!(rows(store.image()), state(1));
+}
+
+#[test]
+fn closing_ends_a_replacement() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create(dir.path());
+    write(store.image(), 1).unwrap();
+    let (image, (begin, begun)) = (store.image().clone(), std::sync::mpsc::channel());
+
+    let replacing = std::thread::spawn(move || {
+        // The same key keeps the file small.
+        let endless = std::iter::repeat_with(|| (b"key".to_vec(), vec![0; 3000]));
+        image.replace(1, endless.inspect(|_| begin.send(()).unwrap()))
+    });
+    begun.recv().unwrap();
+    store.close().unwrap();
+
+    replacing.join().unwrap().unwrap_err();
+    assert!(!has_part(dir.path()));
+    assert_eq!(rows(open(dir.path()).unwrap().image()), state(1));
 }

@@ -111,3 +111,15 @@ fn older_copy_of_the_log_is_refused() {
     fs::write(log_file(dir.path()), old).unwrap();
     assert!(matches!(refusal(dir.path()), OpenError::RolledBack { .. }));
 }
+
+#[test]
+fn open_removes_an_unfinished_start_of_the_archive() {
+    let dir = tempfile::tempdir().unwrap();
+    let starts = create(dir.path()).archive_starts();
+    let (finished, unfinished) = (starts.join("1.snap"), starts.join("2.new"));
+    fs::write(&finished, "state").unwrap();
+    fs::write(&unfinished, "state").unwrap();
+
+    open(dir.path()).unwrap();
+    assert!(finished.exists() && !unfinished.exists());
+}

@@ -1,9 +1,8 @@
-//! The id of a deleted user leaves the logs and the stored rows after the retention period.
+//! The id of a deleted user leaves the data directory after the retention period.
 
-use std::path::Path;
+use std::os::unix::fs::MetadataExt as _;
 
 use anyhow::{Result, ensure};
-use redb::{ReadableDatabase as _, ReadableTable as _, TableDefinition};
 use serde_json::json;
 use verbund_kit::canary::Canary;
 use verbund_kit::federation::COORDINATOR;
@@ -17,7 +16,7 @@ const LATER_ENTRIES: u64 = 4_200;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
-async fn id_of_a_deleted_user_leaves_the_logs_and_the_rows() -> Result<()> {
+async fn id_of_a_deleted_user_leaves_the_data_directory() -> Result<()> {
     let directory = tempfile::tempdir()?;
     let settings = Settings {
         need_to_know: true,
@@ -54,13 +53,14 @@ async fn id_of_a_deleted_user_leaves_the_logs_and_the_rows() -> Result<()> {
     .await?;
 
     federation.sites[0].terminate()?;
+    // Free pages keep the id only by chance. So also check that the file is replaced.
+    let old_file = std::fs::File::open(data.join("state/state.redb"))?;
     clock::shift(directory.path(), 31)?;
     let cli = federation.cli.clone();
     federation.sites[0].launch(&cli)?;
     until_async("the removal of the id", BOUND, || async {
-        let (mut found, _) = id.below(&data)?;
-        // Its free pages can keep deleted rows. Its present rows are searched below.
-        found.retain(|file| !file.ends_with("state.redb"));
+        ensure!(old_file.metadata()?.nlink() == 0, "the state's file was not replaced");
+        let (found, _) = id.below(&data)?;
         ensure!(found.is_empty(), "{found:?}\n{}", federation.logs());
         Ok(())
     })
@@ -69,23 +69,5 @@ async fn id_of_a_deleted_user_leaves_the_logs_and_the_rows() -> Result<()> {
     expect(&federation, COORDINATOR, "audit export --out rest.audit", 0, "")?;
     let verify = ["audit", "verify", "rest.audit", "--federation", &federation.id.to_string()];
     ensure!([0, 4].contains(&cli.say(&verify)?.code), "{:?}", cli.say(&verify)?);
-
-    federation.sites[0].terminate()?;
-    let rows = rows(&data.join("state/state.redb"))?;
-    ensure!(Canary::of("justiz".to_owned()).occurs_in(&rows), "the search finds nothing");
-    ensure!(!id.occurs_in(&rows), "a stored row has the id");
     Ok(())
-}
-
-/// Returns the keys and values of all rows in the state of a stopped daemon.
-fn rows(file: &Path) -> Result<Vec<u8>> {
-    let database = redb::Database::open(file)?;
-    let table = TableDefinition::<&[u8], (u32, &[u8])>::new("state");
-
-    let mut bytes = Vec::new();
-    for row in database.begin_read()?.open_table(table)?.iter()? {
-        let (key, value) = row?;
-        bytes.extend([key.value(), value.value().1].concat());
-    }
-    Ok(bytes)
 }

@@ -55,9 +55,9 @@ struct Inner {
     image: Image,
     archive: Arc<Archive>,
     held: Mutex<Option<Snapshot>>,
-    /// The number of entries in the last state whose hash was verified. The lock is held while the
+    /// The number of entries at which the state's hash is verified next. The lock is held while the
     /// image is written.
-    checked: Mutex<u64>,
+    next_check: Mutex<u64>,
 }
 
 impl Durable {
@@ -78,12 +78,12 @@ impl Durable {
         if let Some(last) = held.as_ref().and_then(|held| held.meta.last_log_id) {
             give_way(store.log(), to_store(&last))?;
         }
-        let checked = Mutex::new(held.as_ref().map_or(0, |held| held.snapshot.entries()));
+        let entries = held.as_ref().map_or(0, |held| held.snapshot.entries());
         Ok(Self(Arc::new(Inner {
             image: store.image().clone(),
             archive: store.archive().clone(),
             held: Mutex::new(held),
-            checked,
+            next_check: Mutex::new(entries + CHECK),
         })))
     }
 
@@ -97,22 +97,42 @@ impl Durable {
         // A restart does not replay entries that the image covers, so their audit records must be
         // on disk first.
         self.0.archive.sync()?;
-        let mut checked = self.0.checked.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut next_check = self.0.next_check.lock().unwrap_or_else(PoisonError::into_inner);
         let before = self.get();
         if before.as_ref().and_then(|before| before.meta.last_log_id) >= snapshot.meta.last_log_id {
             return Ok(());
         }
         let state = &snapshot.snapshot;
-        if state.entries() >= *checked + CHECK {
-            if state.recompute_hash() != state.head().state {
-                return Err(WriteError::State(state.applied().index));
-            }
-            *checked = state.entries();
+        if state.entries() >= *next_check {
+            verify(state)?;
+            *next_check = state.entries() + CHECK;
         }
         write(&self.0.image, before.as_ref().map(|before| &*before.snapshot), snapshot)?;
         *self.0.held.lock().unwrap_or_else(PoisonError::into_inner) = Some(snapshot.clone());
         Ok(())
     }
+
+    /// Writes the image's state to a new file, which has no remains of deleted rows. Blocks on the
+    /// disk.
+    pub(crate) fn rewrite(&self) -> io::Result<()> {
+        let mut next_check = self.0.next_check.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(held) = self.get() else { return Ok(()) };
+
+        // Damaged memory must not replace an intact file. The next write then checks the current
+        // state, and stops the node if that is damaged, too.
+        verify(&held.snapshot).inspect_err(|_| *next_check = 0).map_err(io::Error::other)?;
+
+        let rows = changes(None, &held).filter_map(|(name, row)| Some((name, row?)));
+        self.0.image.replace(VERSION, rows)
+    }
+}
+
+/// Fails if a state does not match its hash.
+fn verify(state: &State) -> Result<(), WriteError> {
+    if state.recompute_hash() != state.head().state {
+        return Err(WriteError::State(state.applied().index));
+    }
+    Ok(())
 }
 
 /// Writes the difference between `before`, which is in the image, and a later state.
@@ -121,9 +141,17 @@ pub(crate) fn write(
     before: Option<&State>,
     snapshot: &Snapshot,
 ) -> Result<(), ImageError> {
+    image.write(VERSION, changes(before, snapshot))
+}
+
+/// Returns the rows in which a snapshot differs from `before`.
+fn changes<'a>(
+    before: Option<&'a State>,
+    snapshot: &'a Snapshot,
+) -> impl Iterator<Item = (Vec<u8>, Option<Vec<u8>>)> + 'a {
     // Raft's metadata has the empty name, which sorts before all records.
     let meta = (Vec::new(), Some(codec::encode_meta(&snapshot.meta)));
-    image.write(VERSION, std::iter::once(meta).chain(snapshot.snapshot.changed_records(before)))
+    std::iter::once(meta).chain(snapshot.snapshot.changed_records(before))
 }
 
 /// Reads the state in the image, or `None` if there is none.
@@ -226,6 +254,7 @@ impl RaftSnapshotBuilder<Types> for Builder {
 
 #[cfg(test)]
 mod tests {
+    use std::os::unix::fs::MetadataExt as _;
     use std::path::PathBuf;
 
     use serde::Serialize;
@@ -327,6 +356,22 @@ mod tests {
         assert_eq!(heads[0].head, state.head(), "the signed head of another node must match");
         assert_eq!(rows::<Refusal>(&store, "refusals").len(), 1);
         assert_eq!(rows::<Vec<SignedReceipt>>(&store, "receipts")[0].len(), 2);
+    }
+
+    #[test]
+    fn rewritten_image_has_the_same_state() {
+        let dir = of_format(4);
+        let (store, durable) = open(dir.path(), None).unwrap();
+        let before = durable.get().unwrap();
+        let old_file = fs::File::open(dir.path().join("state.redb")).unwrap();
+
+        durable.rewrite().unwrap();
+        assert_eq!(old_file.metadata().unwrap().nlink(), 0, "the file must be replaced");
+        drop(store);
+
+        let after = open(dir.path(), None).unwrap().1.get().unwrap();
+        assert_eq!(after.meta, before.meta);
+        assert!(after.snapshot.changed_records(None).eq(before.snapshot.changed_records(None)));
     }
 
     #[test]
