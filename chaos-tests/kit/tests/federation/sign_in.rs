@@ -62,7 +62,10 @@ async fn clerk_orders_under_a_pseudonym_and_sees_only_her_part() -> Result<()> {
     clerk.until("/orders/melde-db", &["melde-db.db.dataport.example"])?;
     let subject =
         sign_ins(&market)?[0]["spec"]["subject"].as_str().context("no subject")?.to_owned();
-    ensure!(market.run(PROVIDER, "audit list")?.contains(&format!("kiel/web for {subject}")));
+    verbund_kit::until_blocking("the sign-in in the audit log", Duration::from_secs(60), || {
+        ensure!(market.run(PROVIDER, "audit list")?.contains(&format!("kiel/web for {subject}")));
+        Ok(())
+    })?;
 
     // Only the portal's log says who that is.
     ensure!(sub.occurs_in(portal.until_logged(&subject)?));

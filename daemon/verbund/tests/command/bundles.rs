@@ -35,6 +35,11 @@ fn bundle(scene: &Scene) -> (String, Vec<String>) {
 
 /// Returns the number of entries in the log about bundles and workloads.
 fn entries(scene: &Scene) -> usize {
+    // The list ends at the last entry that a majority of sites has signed, which takes a moment.
+    let applied = scene.run("anna", "status -o json").json()["applied"].as_u64().unwrap();
+    scene
+        .until("audit list -o json", |said| said.json()["head"]["index"].as_u64() >= Some(applied));
+
     let listed = scene.run("anna", "audit list").expect(0).out;
     listed.lines().filter(|line| line.contains("anna") && line.contains("fach")).count()
 }

@@ -159,13 +159,8 @@ fn names(scene: &Scene) {
     scene.check(4, "name", "gap", "not in a zone");
     zone("dataport");
 
-    assert!(
-        scene
-            .run("one", "audit list")
-            .expect(0)
-            .out
-            .contains("set the DNS zone dvc.example for dataport")
-    );
+    scene
+        .until("audit list", |said| said.out.contains("set the DNS zone dvc.example for dataport"));
 }
 
 /// No site has the key of this zone, so nothing writes its records.
