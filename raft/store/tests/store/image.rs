@@ -147,14 +147,19 @@ fn complete_log_allows_a_missing_image() {
     assert!(rows(open(dir.path()).unwrap().image()).is_empty());
 }
 
-#[test]
-fn image_leaves_disk_space_for_the_log() {
-    let dir = tempfile::tempdir().unwrap();
+/// Creates a store whose disk is low below 1 GiB. Returns it with its free bytes.
+fn with_free_space(dir: &Path) -> (Store, Arc<AtomicU64>) {
     let free = Arc::new(AtomicU64::new(1 << 40));
     let seen = free.clone();
     let free_space = Arc::new(move |_: &Path| Ok(seen.load(Ordering::SeqCst)));
     let options = StoreOptions { low_water: 1 << 30, free_space, ..StoreOptions::default() };
-    let store = Store::create(dir.path(), header(), options).unwrap();
+    (Store::create(dir, header(), options).unwrap(), free)
+}
+
+#[test]
+fn image_leaves_disk_space_for_the_log() {
+    let dir = tempfile::tempdir().unwrap();
+    let (store, free) = with_free_space(dir.path());
     write(store.image(), 1).unwrap();
 
     free.store(1 << 29, Ordering::SeqCst);
@@ -283,11 +288,7 @@ fn store_stops_if_the_new_name_is_not_durable() {
 #[test]
 fn replacement_ends_before_the_disk_is_low() {
     let dir = tempfile::tempdir().unwrap();
-    let free = Arc::new(AtomicU64::new(1 << 40));
-    let seen = free.clone();
-    let free_space = Arc::new(move |_: &Path| Ok(seen.load(Ordering::SeqCst)));
-    let options = StoreOptions { low_water: 1 << 30, free_space, ..StoreOptions::default() };
-    let store = Store::create(dir.path(), header(), options).unwrap();
+    let (store, free) = with_free_space(dir.path());
     write(store.image(), 1).unwrap();
 
     let filling = pairs(large_state()).inspect(|_| free.store(1 << 30, Ordering::SeqCst));
