@@ -20,7 +20,7 @@ use std::process::Command;
 use serde_json::{Value, json};
 use verbund_identity::sha256;
 use verbund_keys::KeyLabel::{Coordinator, User};
-use verbund_kit::Process;
+use verbund_kit::{Process, until_true};
 
 use self::transcript::Transcript;
 
@@ -237,6 +237,10 @@ fn replace_root(old: &Transcript) {
          keys rotate ca revoke --data-dir nord --yes
          keys rotate root drop --data-dir nord --yes",
     );
+
+    // Contexts get the new pin at once. The daemon follows a moment later, and renames this file last.
+    let next_root = old.cli.path("nord/keys/root-new.pem");
+    until_true("the daemon has not switched to the new root", || !next_root.exists());
 }
 
 /// Refuses a request of sued for admission, and approves the next one.
