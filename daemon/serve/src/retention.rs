@@ -22,13 +22,13 @@ use verbund_audit::carry_out;
 /// Interval between two checks for old records.
 const POLL_INTERVAL: Duration = Duration::from_secs(3600);
 /// Interval between two replacements of the state's file.
-const REWRITE_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+const REPLACE_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 const DAY: Millis = 24 * 3600 * 1000;
 /// Number of records that are read together. Between two batches, the task notices if the store was
 /// closed.
 const BATCH: u64 = 1024;
 
-/// Deletes expired audit records and the remains of deleted resources, until the daemon stops.
+/// Deletes expired audit records and replaces the state's file, until the daemon stops.
 /// `own_days` is the site's setting.
 pub async fn run(
     node: NodeHandle,
@@ -37,7 +37,7 @@ pub async fn run(
     mut stop: watch::Receiver<bool>,
 ) {
     // The first replacement is due at once, so that restarts cannot postpone it.
-    let mut rewrite_at = Instant::now();
+    let mut replace_at = Instant::now();
 
     loop {
         let days = days(&node, own_days);
@@ -45,27 +45,27 @@ pub async fn run(
             delete_expired(&node, genesis.clone(), days).await;
         }
 
-        let rewrite_and_wait = async {
-            if days.is_some() && rewrite_at <= Instant::now() && rewrite_image(&node).await {
-                rewrite_at = Instant::now() + REWRITE_INTERVAL;
+        let replace_and_wait = async {
+            if days.is_some() && replace_at <= Instant::now() && replace_image(&node).await {
+                replace_at = Instant::now() + REPLACE_INTERVAL;
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
         tokio::select! {
             biased;
             _ = stop.wait_for(|stop| *stop) => return,
-            () = rewrite_and_wait => {}
+            () = replace_and_wait => {}
         }
     }
 }
 
 /// Replaces the state's file. Returns true if it succeeded.
-async fn rewrite_image(node: &NodeHandle) -> bool {
-    let result = node.rewrite_image().await;
+async fn replace_image(node: &NodeHandle) -> bool {
+    let result = node.replace_image().await;
     match &result {
-        Ok(()) => tracing::info!("the state's file has no remains of deleted resources"),
+        Ok(()) => tracing::info!("cleared deleted data from state.redb"),
         Err(error) => tracing::error!(%error,
-            "cannot replace the state's file, which may keep deleted resources; retrying in an hour"),
+            "cannot clear deleted data from state.redb; retrying in an hour"),
     }
     result.is_ok()
 }

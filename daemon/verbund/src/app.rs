@@ -108,7 +108,7 @@ impl App {
             return failure;
         };
 
-        // A refusal does not name the share, but the answer to any lookup does.
+        // Only some refusals name the share, but the answer to any lookup does.
         if client.share().is_none() {
             let _answer = client.get_stale(Kind::Policy, Policy::FEDERATION).await;
         }

@@ -243,11 +243,11 @@ impl NodeHandle {
         let _ = self.0.raft.trigger().snapshot().await;
     }
 
-    /// Replaces the state's file with a new one, which has no remains of deleted resources. If that
-    /// fails, the old file stays in use.
-    pub async fn rewrite_image(&self) -> std::io::Result<()> {
+    /// Replaces the state's file with a new one that contains no deleted data. If that fails, the
+    /// old file stays in use.
+    pub async fn replace_image(&self) -> std::io::Result<()> {
         let durable = self.0.durable.clone();
-        tokio::task::spawn_blocking(move || durable.rewrite()).await?
+        tokio::task::spawn_blocking(move || durable.replace()).await?
     }
 
     /// Hands leadership to `node`, if this node leads. The other node must still win the election.

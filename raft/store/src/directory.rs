@@ -47,7 +47,7 @@ pub fn write_file(
     sync_dir(dir, fault)
 }
 
-/// Removes what interrupted calls of [`write_file`] have left in a directory.
+/// Removes the files that interrupted calls of [`write_file`] have left in a directory.
 pub(crate) fn remove_unfinished(dir: &Path) -> io::Result<()> {
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();

@@ -4,6 +4,7 @@
 mod erasure;
 mod reads;
 mod room;
+mod tickets;
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};

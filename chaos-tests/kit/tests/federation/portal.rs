@@ -22,7 +22,7 @@ pub struct Caller {
 }
 
 impl Caller {
-    fn new(port: u16, name: &str, password: &str) -> Self {
+    pub fn new(port: u16, name: &str, password: &str) -> Self {
         Self {
             port,
             headers: format!(

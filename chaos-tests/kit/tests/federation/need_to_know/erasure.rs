@@ -66,6 +66,12 @@ async fn id_of_a_deleted_user_leaves_the_data_directory() -> Result<()> {
     })
     .await?;
 
+    // The log no longer has the entries about justiz, so only the new file has that organisation.
+    federation.sites[0].terminate()?;
+    federation.sites[0].launch(&cli)?;
+    federation.settle().await?;
+    expect(&federation, "justiz", "get org justiz", 0, "justiz")?;
+
     expect(&federation, COORDINATOR, "audit export --out rest.audit", 0, "")?;
     let verify = ["audit", "verify", "rest.audit", "--federation", &federation.id.to_string()];
     ensure!([0, 4].contains(&cli.say(&verify)?.code), "{:?}", cli.say(&verify)?);

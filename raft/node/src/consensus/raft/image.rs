@@ -112,9 +112,8 @@ impl Durable {
         Ok(())
     }
 
-    /// Writes the image's state to a new file, which has no remains of deleted rows. Blocks on the
-    /// disk.
-    pub(crate) fn rewrite(&self) -> io::Result<()> {
+    /// Writes the image's state to a new file that contains no deleted rows. Blocks on the disk.
+    pub(crate) fn replace(&self) -> io::Result<()> {
         let mut next_check = self.0.next_check.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(held) = self.get() else { return Ok(()) };
 
@@ -359,13 +358,13 @@ mod tests {
     }
 
     #[test]
-    fn rewritten_image_has_the_same_state() {
+    fn replaced_image_has_the_same_state() {
         let dir = of_format(4);
         let (store, durable) = open(dir.path(), None).unwrap();
         let before = durable.get().unwrap();
         let old_file = fs::File::open(dir.path().join("state.redb")).unwrap();
 
-        durable.rewrite().unwrap();
+        durable.replace().unwrap();
         assert_eq!(old_file.metadata().unwrap().nlink(), 0, "the file must be replaced");
         drop(store);
 
