@@ -17,6 +17,7 @@ mod custody;
 mod databases;
 mod drafts;
 mod draining;
+mod drills;
 mod editing;
 mod excluding;
 mod exports;
