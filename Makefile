@@ -148,7 +148,7 @@ build:
 # Released builds keep all sources of entropy: see .cargo/config.toml.
 release dist bench-etcd bench-state: export AWS_LC_SYS_NO_JITTER_ENTROPY = 0
 
-# For benchmarks in which protocols and connections matter more than the processor. Builds faster than the next profile.
+# An optimised binary for profiling. Builds faster than the next profile.
 release:
 	$(need)
 	cargo build --locked --release --package verbund --features jemalloc

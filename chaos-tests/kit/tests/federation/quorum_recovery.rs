@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use verbund_kit::placements::Placed;
-use verbund_kit::{Federation, Operator, Settings, until_async};
+use verbund_kit::{Federation, Operator, Settings, metrics, until_async};
 use verbund_model::resource::{FenceLevel, Mode};
 
 use crate::site_loss::settle_at;
@@ -158,8 +158,10 @@ async fn longest_log_founds_the_next_generation() {
         Ok(())
     };
     until_async("the lost sites waiting without a vote", TIMEOUT, wait).await.unwrap();
+    // The command line does not ask a site whose exclusion it knows, so read the metrics.
     for site in &lost {
-        assert!(federation.status(*site).unwrap()["leader"].is_null(), "a lost site leads");
+        let page = metrics::read(federation.sites[*site].metrics_port).await.unwrap();
+        assert_eq!(metrics::value(&page, "verbund_raft_leader"), Some(0.0), "a lost site leads");
     }
     // They learn of the new generation and halt, also after a restart.
     federation.start(survivor).await.unwrap();
