@@ -51,11 +51,12 @@ endef
 # Each choice NAME is the target test-NAME.
 define e2e_choices
 Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault and its control.
+For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can name other builds of verbund and verbund-files.
   long           the longest tests of the crates, and the links in the code's documentation (root); ONLY=TEXT
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  release 0.3 loses rows in the cases of data that protect them (root)
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
-                 with snapshots: APPS=wordpress,openldap,databases,outside-database,workplace CYCLES=100; ONLY=first; ONLY=large-move GIB=1,10
+                 with snapshots: APPS=wordpress,openldap,databases,outside-database,workplace CYCLES=100; ONLY=first; ONLY=large-move GIB=1,10 needs 50 GiB
   files          the rsync recipe of release 0.3 still works, with a failover and the way back (root)
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   nodes          a node is drained, rebooted, lost, replaced or upgraded: the outage with and without Verbund (root); ONLY=drain,death

@@ -1,11 +1,12 @@
 //! Prepares a cluster for Verbund's agent, as its operator would.
 
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use verbund_kit::until_async;
-use verbund_testbed::{Image, ImageFile, Site, WAIT_TIMEOUT};
+use verbund_testbed::{Image, ImageFile, Site, Testbed, WAIT_TIMEOUT, run};
 
 use crate::tree::script;
 
@@ -55,10 +56,25 @@ pub(crate) async fn prepare(site: &Site, guards: Guards, allows_baseline: bool) 
     site.await_admission().await
 }
 
-/// Returns the image with the guard, rsync, stunnel, and `files`, a build of `verbund-files`.
-pub(crate) fn image_with_copier(files: &Path, more: Option<ImageFile>) -> Result<Image> {
+/// Returns the tested `verbund-files`: `$VERBUND_FILES`, or the one beside this program.
+pub(crate) fn tested_copier() -> Result<PathBuf> {
+    match std::env::var_os("VERBUND_FILES") {
+        Some(path) => Ok(path.into()),
+        None => Ok(std::env::current_exe()?.with_file_name("verbund-files")),
+    }
+}
+
+/// Returns the image with the guard, rsync, stunnel, and `copier`, a build of `verbund-files`.
+pub(crate) fn image_with_copier(
+    testbed: &Testbed,
+    copier: &Path,
+    more: Option<ImageFile>,
+) -> Result<Image> {
+    let stripped = testbed.directory().join("verbund-files");
+    run(Command::new("strip").arg("-o").arg(&stripped).arg(copier))?;
+
     let mut all = rsync_and_stunnel(&script(".ci/install/files", &[])?)?;
-    all.extend(ImageFile::program(files, FILES_PATH)?);
+    all.extend(ImageFile::program(&stripped, FILES_PATH)?);
     all.push(ImageFile::copy(&build_guard()?, GUARD_PATH, 0o755));
     Image::with_files(GUARD_IMAGE, all.into_iter().chain(more))
 }

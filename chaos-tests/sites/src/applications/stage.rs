@@ -4,13 +4,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use anyhow::{Context as _, Result};
 use futures::future::try_join_all;
 use verbund_model::resource::{Observation, Postgres};
 use verbund_testbed::{
-    CertificatePrograms, DatabasePrograms, ImageFile, Pebble, STORAGE_CLASS, Site, Space, run,
+    CertificatePrograms, DatabasePrograms, ImageFile, Pebble, STORAGE_CLASS, Site, Space,
 };
 
 use super::case::Case;
@@ -306,13 +305,11 @@ impl Stage {
     async fn load_copier(&self) -> Result<()> {
         let build = match self.bug {
             Some(_) => self.faulty.clone().context("the controls were not built")?,
-            None => std::env::current_exe()?.with_file_name("verbund-files"),
+            None => kubernetes::tested_copier()?,
         };
-        let stripped = self.federation.testbed.directory().join("verbund-files");
-        run(Command::new("strip").arg("-o").arg(&stripped).arg(build))?;
 
         let bug = self.bug.map(|bug| ImageFile::text("/bug", bug, 0o644));
-        let image = kubernetes::image_with_copier(&stripped, bug)?;
+        let image = kubernetes::image_with_copier(&self.federation.testbed, &build, bug)?;
         self.at_each_site("the agent's image is loaded", async |site| site.load(&image).await).await
     }
 

@@ -3,14 +3,13 @@
 use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use serde_json::json;
 use verbund_model::resource::CopyRole;
-use verbund_testbed::{STORAGE_CLASS, Site, run};
+use verbund_testbed::{STORAGE_CLASS, Site};
 
 use super::client::Client;
 use super::events::{NodeEvent, add_workers, confirm_stopped_on, node_of};
@@ -250,10 +249,8 @@ impl Trial {
 
 /// Gives all clusters storage, Services, and the agent's image with the programs that copy files.
 async fn prepare(federation: &Federation) -> Result<()> {
-    let build = std::env::current_exe()?.with_file_name("verbund-files");
-    let stripped = federation.testbed.directory().join("verbund-files");
-    run(Command::new("strip").arg("-o").arg(&stripped).arg(build))?;
-    let image = kubernetes::image_with_copier(&stripped, None)?;
+    let copier = kubernetes::tested_copier()?;
+    let image = kubernetes::image_with_copier(&federation.testbed, &copier, None)?;
 
     let install = async |site: &Site| {
         site.load(&image).await?;
