@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use verbund_kit::placements::Placed;
 use verbund_kit::{Federation, Operator, Settings, metrics, until_async};
@@ -40,6 +40,13 @@ fn voting_sites(federation: &Federation) -> Vec<usize> {
     let voters = status["voters"].as_array().unwrap();
     let votes = |site: &usize| voters.contains(&json!(federation.node_of(*site, 0).unwrap()));
     (0..federation.sites.len()).filter(votes).collect()
+}
+
+/// Reads from its metrics whether a site leads. The command line does not ask an excluded site.
+async fn leads(federation: &Federation, site: usize) -> Result<bool> {
+    let page = metrics::read(federation.sites[site].metrics_port).await?;
+    let value = metrics::value(&page, "verbund_raft_leader").context("the metric is missing")?;
+    Ok(value > 0.0)
 }
 
 fn log_of(federation: &Federation, site: usize) -> String {
@@ -120,6 +127,7 @@ async fn longest_log_founds_the_next_generation() {
     let founded = || async {
         let status = federation.status(survivor)?;
         ensure!(status["federation"]["generation"] == 1 && !status["leader"].is_null(), "{status}");
+        ensure!(leads(&federation, survivor).await?, "the metrics do not show the new leader");
         Ok(())
     };
     until_async("the next generation", TIMEOUT, founded).await.unwrap();
@@ -158,10 +166,8 @@ async fn longest_log_founds_the_next_generation() {
         Ok(())
     };
     until_async("the lost sites waiting without a vote", TIMEOUT, wait).await.unwrap();
-    // The command line does not ask a site whose exclusion it knows, so read the metrics.
     for site in &lost {
-        let page = metrics::read(federation.sites[*site].metrics_port).await.unwrap();
-        assert_eq!(metrics::value(&page, "verbund_raft_leader"), Some(0.0), "a lost site leads");
+        assert!(!leads(&federation, *site).await.unwrap(), "a lost site leads");
     }
     // They learn of the new generation and halt, also after a restart.
     federation.start(survivor).await.unwrap();
