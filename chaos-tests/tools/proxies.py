@@ -49,8 +49,8 @@ def entries(federation, names):
     command = [sys.executable, TREE / "chaos-tests/clients/prepare.py", TREE / "deploy/docs/en/programs.md", work]
     command += [*names, "--", api, federation.root("nord"), work / "program.key", "dataport", "none"]
     key = federation.run(*command, code=1).strip()
-    federation.cli("nord", "user", "create", "proxied", "--org", "dataport", "--key", key)
-    federation.cli("nord", "role", "bind", "proxied", "cloud-service-anbieter", "--org", "dataport")
+    federation.cli("nord", "create", "user", "proxied", "--org", "dataport", "--key", key)
+    federation.cli("nord", "create", "role", "proxied", "cloud-service-anbieter", "--org", "dataport")
     federation.run(*command)
     return {name: (work / f"{name}.json").read_bytes() for name in names}
 

@@ -63,9 +63,9 @@ def replace_root(federation, site):
     file, config = federation.work / "root.json", ("--config", federation.directory / site / "verbund.yaml", "--yes")
     told = federation.cli(site, "keys", "rotate", "root", "prepare", "--out", file, *config, code=8)
     compared = "--fingerprint", told.splitlines()[-1], "--yes"
-    federation.cli("coordinator-1", "site", "replace-root", file, *compared, code=8)
-    proposal = federation.cli("coordinator-2", "proposal", "list", "-o", "name").strip().rpartition("/")[2]
-    federation.cli("coordinator-2", "proposal", "approve", proposal, "--yes")
+    federation.cli("coordinator-1", "federation", "replace-root", file, *compared, code=8)
+    proposal = federation.cli("coordinator-2", "get", "proposals", "-o", "name").strip().rpartition("/")[2]
+    federation.cli("coordinator-2", "approve", proposal, "--yes")
     for step in "prepare", "activate", "taint", "revoke":
         federation.cli(site, "keys", "rotate", "ca", step, *config)
     federation.cli(site, "keys", "rotate", "root", "drop", *config)
@@ -74,9 +74,9 @@ def replace_root(federation, site):
 def exclude(federation, site):
     file = federation.work / "exclusion.json"
     reason = "--reason", "keys copied", "--out", file, "--yes"
-    federation.cli("coordinator-1", "site", "exclude", site, *reason, code=8)
-    federation.cli("coordinator-2", "directive", "sign", file, "--yes")
-    federation.cli("coordinator-1", "directive", "submit", file)
+    federation.cli("coordinator-1", "exclude", "site", site, *reason, code=8)
+    federation.cli("coordinator-2", "approve", file, "--yes")
+    federation.cli("coordinator-1", "submit", file)
 
 
 def test(federation, programs):

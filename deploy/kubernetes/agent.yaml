@@ -92,8 +92,8 @@ spec:
         # Without --kubeconfig and --simulated, the agent uses this cluster's API server, with the pod's ServiceAccount. Guards
         # cannot resolve names. If Services have IPv6 addresses, write "[$(VERBUND_AGENT_SERVICE_HOST)]:7440" and "[::]:7440".
         args:
+        - cluster
         - agent
-        - run
         - --data-dir=/var/lib/verbund
         - --enrolment=/etc/verbund/agent
         - --leader-elect
@@ -203,8 +203,8 @@ spec:
         # Without --kubeconfig and --simulated, the agent uses this cluster's API server, with the pod's ServiceAccount. Guards
         # cannot resolve names. If Services have IPv6 addresses, write "[$(VERBUND_AGENT_SERVICE_HOST)]:7440" and "[::]:7440".
         args:
+        - cluster
         - agent
-        - run
         - --data-dir=/var/lib/verbund
         - --enrolment=/etc/verbund/agent
         - --leader-elect

@@ -17,7 +17,7 @@ const STOP: Duration = Duration::from_secs(30);
 pub struct Cluster {
     /// The name, such as `s1-1`.
     pub name: String,
-    /// Options for `verbund agent run`: `--simulated`, or the address of the cluster's API.
+    /// Options for `verbund cluster agent`: `--simulated`, or the address of the cluster's API.
     pub driver: Vec<String>,
     directory: PathBuf,
     enter: Vec<String>,
@@ -51,7 +51,7 @@ impl Cluster {
             bail!("the agent of {} runs already", self.name);
         }
         let folder = self.agent_dir().display().to_string();
-        let arguments = ["agent", "run", "--data-dir", &folder].into_iter();
+        let arguments = ["cluster", "agent", "--data-dir", &folder].into_iter();
         let arguments: Vec<&str> =
             arguments.chain(self.driver.iter().map(String::as_str)).collect();
         let name = format!("the agent of {}", self.name);

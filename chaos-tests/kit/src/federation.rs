@@ -199,8 +199,8 @@ impl Federation {
         let create = [
             "--context",
             COORDINATOR,
-            "org",
             "create",
+            "org",
             organisation,
             "--display-name",
             organisation,
@@ -258,7 +258,7 @@ impl Federation {
         let (context, name) = (coordinator(number), self.sites[site].name.clone());
         let what = format!("{name}'s request for admission");
         let (hash, _) = until_async(&what, SETTLE, || async { self.request(&name) }).await?;
-        let arguments = ["--context", &context, "site", "approve", &name, "--yes", "--hash", &hash];
+        let arguments = ["--context", &context, "approve", "site", &name, "--yes", "--hash", &hash];
         // Exit code 8 means that more coordinators must approve.
         self.cli.run_to(&arguments, &[0, 8])?;
         Ok(())
@@ -266,7 +266,7 @@ impl Federation {
 
     /// Returns the hash of a site's only open request for admission.
     fn request(&self, site: &str) -> Result<String> {
-        let list = self.cli.json(&["--context", COORDINATOR, "list", "admissions"])?;
+        let list = self.cli.json(&["--context", COORDINATOR, "get", "admissions"])?;
         let mut found = Vec::new();
         collect(&list, &mut |resource| {
             let of_site = resource["spec"]["request"]["site"] == site;
@@ -317,8 +317,8 @@ impl Federation {
         self.cli.run(&[
             "--context",
             "s1",
+            "create",
             "role",
-            "bind",
             user,
             "cloud-service-anbieter",
             "--org",
@@ -332,7 +332,7 @@ impl Federation {
     pub fn new_user(&self, user: &str) -> Result<Author> {
         let author = Author::new(self.id)?;
         let key = author.public_key().to_string();
-        self.cli.run(&["--context", "s1", "user", "create", user, "--org", "o1", "--key", &key])?;
+        self.cli.run(&["--context", "s1", "create", "user", user, "--org", "o1", "--key", &key])?;
         Ok(author)
     }
 
@@ -375,7 +375,7 @@ impl Federation {
     /// Activates all log formats, as the coordinators.
     pub fn switch_all_on(&self) -> Result<()> {
         loop {
-            let apply = ["--context", COORDINATOR, "upgrade", "apply", "--yes", "-o", "json"];
+            let apply = ["--context", COORDINATOR, "federation", "upgrade", "--yes", "-o", "json"];
             let said = self.cli.say(&apply)?;
             if said.code == 1 && said.err.contains("no node supports a newer one") {
                 return Ok(());
@@ -385,10 +385,7 @@ impl Federation {
             for number in 2..=self.settings.threshold {
                 let proposal = proposal.as_str().context("no proposal")?;
                 let context = coordinator(number);
-                self.cli.run_to(
-                    &["--context", &context, "proposal", "approve", proposal, "--yes"],
-                    &[0, 8],
-                )?;
+                self.cli.run_to(&["--context", &context, "approve", proposal, "--yes"], &[0, 8])?;
             }
         }
     }

@@ -184,7 +184,8 @@ impl Site {
     /// Creates the site's keys. `more` are further arguments of `verbund init`.
     pub fn init(&self, cli: &UserCli, more: &[&str]) -> Result<()> {
         let data = self.data_dir().display().to_string();
-        let init = ["init", "--site", &self.name, "--federation", NAME, "--data-dir", &data];
+        let init =
+            ["keys", "init", "--site", &self.name, "--federation", NAME, "--data-dir", &data];
         cli.run(&[&init[..], more].concat()).map(drop)
     }
 

@@ -138,8 +138,8 @@ impl Federation {
         let bind = [
             "--context",
             name,
+            "create",
             "role",
-            "bind",
             "admin",
             "softwarebetreiber",
             "--org",
@@ -389,7 +389,7 @@ impl Federation {
 
     /// Returns the current lease and margin, in milliseconds.
     pub fn timings(&self) -> Result<(u64, u64)> {
-        let shown = self.cli().json(&["--context", COORDINATOR, "timings", "show"])?;
+        let shown = self.cli().json(&["--context", COORDINATOR, "describe", "timings"])?;
         let number = |field: &str| {
             shown["timings"][field].as_u64().with_context(|| format!("no {field} in {shown}"))
         };

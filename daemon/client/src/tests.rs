@@ -412,7 +412,7 @@ async fn reads_move_to_a_site_with_quorum() {
     nord.lose_quorum();
     let mut context = nord.context();
     let failure = nord.client(SHORT).list(Kind::Site).await.unwrap_err().to_string();
-    assert!(failure.contains("majority") && failure.contains("--stale"), "{failure}");
+    assert!(failure.contains("majority") && failure.contains("--consistency stale"), "{failure}");
     context.learned = learned(vec![sued.as_other()], now());
     let client = nord.client_of(context, LONG, PassphraseSource::File(nord.passphrase()));
     client.list(Kind::Site).await.unwrap_or_else(|failure| panic!("{failure}"));

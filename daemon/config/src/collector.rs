@@ -1,4 +1,4 @@
-//! TLS to the SIEM's collector, with the files that `syslog.*` names. `config check` and the daemon
+//! TLS to the SIEM's collector, with the files that `syslog.*` names. `check config` and the daemon
 //! use the same function, so files that pass the check also work in the daemon.
 
 use std::fmt;

@@ -78,8 +78,8 @@ spec:
         image: {{ $own | quote }}
         command: [/usr/bin/verbund]
         args:
+        - cluster
         - agent
-        - run
         - --data-dir=/var/lib/verbund
         - --enrolment=/etc/verbund/agent
         - --leader-elect

@@ -115,7 +115,7 @@ async fn forged_requests_are_counted_and_rate_limited() {
     let envelope = joiner.sign(request, &node, joiner.one_time_key().unwrap()).unwrap();
 
     let admissions =
-        || federation.cli.json(&["--context", "coordinator-1", "list", "admissions"]).unwrap();
+        || federation.cli.json(&["--context", "coordinator-1", "get", "admissions"]).unwrap();
     let index = || federation.status(0).unwrap()["applied"].as_u64().unwrap();
     let port = federation.sites[0].metrics_port;
     let refused = || async {

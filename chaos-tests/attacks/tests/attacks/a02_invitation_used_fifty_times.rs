@@ -85,7 +85,7 @@ async fn contact_accepts_one_of_fifty_requests() {
     }
 
     federation.approve(site, 1).await.unwrap();
-    let nodes = federation.cli.json(&["--context", "coordinator-1", "list", "nodes"]).unwrap();
+    let nodes = federation.cli.json(&["--context", "coordinator-1", "get", "nodes"]).unwrap();
     let of_site = nodes["items"]
         .as_array()
         .unwrap()

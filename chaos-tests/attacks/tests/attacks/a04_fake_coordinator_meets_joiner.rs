@@ -104,6 +104,7 @@ async fn joiner_sends_nothing_to_an_impostor() {
     let cli = UserCli::at(&directory.path().join("desk")).unwrap();
     let data = directory.path().join("data");
     cli.run(&[
+        "keys",
         "init",
         "--site",
         "s2",

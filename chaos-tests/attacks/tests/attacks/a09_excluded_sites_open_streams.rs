@@ -53,7 +53,7 @@ async fn exclusion_ends_only_the_excluded_streams() {
     let key = second.public_key().to_string();
     federation
         .cli
-        .run(&["--context", "s2", "user", "create", "second", "--org", "o2", "--key", &key])
+        .run(&["--context", "s2", "create", "user", "second", "--org", "o2", "--key", &key])
         .unwrap();
     let second = log_in(federation.sites[1].endpoint().unwrap(), &second).await.unwrap();
     let mut open = watches(&federation, &administrator, EACH).await.unwrap();

@@ -71,6 +71,6 @@ async fn excluded_node_cannot_raise_the_term() {
     assert_eq!(federation.leader(0).unwrap(), 0);
     federation
         .cli
-        .run(&["--context", "s1", "role", "bind", "admin", "auditor", "--org", "o1"])
+        .run(&["--context", "s1", "create", "role", "admin", "auditor", "--org", "o1"])
         .unwrap();
 }

@@ -61,8 +61,8 @@ fn command_line_rejects_yaml_bombs() {
     let render = |text: &str| {
         let file = cli.path("file.yaml");
         std::fs::write(&file, text).unwrap();
-        let arguments = ["workload", "render", "-f", &file.display().to_string(), "-o", "json"]
-            .map(String::from);
+        let arguments =
+            ["plan", "--render", "-f", &file.display().to_string(), "-o", "json"].map(String::from);
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
         let begun = Instant::now();
         let output = cli.command_in(&bounds, &arguments).stdin(Stdio::null()).output().unwrap();

@@ -75,7 +75,7 @@ impl Scene {
     fn render(&self, chart: &[u8]) -> Said {
         std::fs::write(self.cli.path("kfz.tgz"), chart).unwrap();
         let file = self.cli.path("kfz.yaml").display().to_string();
-        let mut command = self.cli.command(&["workload", "render", "-f", &file, "-o", "json"]);
+        let mut command = self.cli.command(&["plan", "--render", "-f", &file, "-o", "json"]);
         // Charts are unpacked next to the home directory, so that `files` also finds what is
         // written outside.
         let temporary = self.directory.path().join("temporary");

@@ -108,7 +108,7 @@ async fn stolen_disk_reveals_no_private_key() {
     let (own, new) = (own.display().to_string(), new.display().to_string());
     federation
         .cli
-        .run(&["init", "--site", "s1", "--federation", "dvc", "--data-dir", &own])
+        .run(&["keys", "init", "--site", "s1", "--federation", "dvc", "--data-dir", &own])
         .unwrap();
     let restore = ["backup", "restore", &out, "--found", "--data-dir", &new, "--ca-dir", &own];
     let said = federation.cli.say(&restore).unwrap();

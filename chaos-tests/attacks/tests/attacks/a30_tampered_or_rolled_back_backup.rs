@@ -31,7 +31,7 @@ fn write(federation: &Federation, site: usize, role: &str) {
         (&federation.sites[site].name, &federation.sites[site].organisation);
     federation
         .cli
-        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .run(&["--context", context, "create", "role", "admin", role, "--org", organisation])
         .unwrap();
 }
 
@@ -168,7 +168,15 @@ async fn node_on_an_old_disk_halts() {
     let node = serde_json::json!(federation.node_of(OLD, 0).unwrap());
     // Other nodes remember what this node has signed, and it signs once a second.
     let seen = || async {
-        let said = federation.cli.say(&["--context", "s1", "recover", "plan", "-o", "json"])?;
+        let said = federation.cli.say(&[
+            "--context",
+            "s1",
+            "federation",
+            "recover",
+            "--dry-run",
+            "-o",
+            "json",
+        ])?;
         let plan: serde_json::Value = serde_json::from_str(&said.out)?;
         let logs = plan["answered"].as_array().into_iter().flatten();
         let heads = logs

@@ -17,8 +17,8 @@ pub const NETWORK: &str = "landesnetz";
 
 impl Federation {
     /// Registers another cluster of a site, and writes the files of its agent, but does not start
-    /// the agent. `driver` contains options for `verbund agent run`. Returns the cluster's position
-    /// among the clusters of the site.
+    /// the agent. `driver` contains options for `verbund cluster agent`. Returns the cluster's
+    /// position among the clusters of the site.
     pub fn add_cluster(&mut self, site: usize, driver: &[&str]) -> Result<usize> {
         let owner = &self.sites[site];
         let (name, organisation) = (owner.name.clone(), owner.organisation.clone());
@@ -30,8 +30,8 @@ impl Federation {
             let bind = [
                 "--context",
                 &name,
+                "create",
                 "role",
-                "bind",
                 "admin",
                 "plattformbetreiber",
                 "--org",
@@ -164,9 +164,17 @@ impl Federation {
     pub fn forget_losses(&self) -> Result<()> {
         // Voters forget losses when the timings change, so this alternates between two values.
         // Leases do not depend on them.
-        let shown = self.cli.json(&["--context", COORDINATOR, "timings", "show"])?;
+        let shown = self.cli.json(&["--context", COORDINATOR, "describe", "timings"])?;
         let other = if shown["timings"]["returnedAfter"] == 3_000 { "3001ms" } else { "3s" };
-        let set = ["--context", COORDINATOR, "timings", "set", "--returned-after", other, "--yes"];
+        let set = [
+            "--context",
+            COORDINATOR,
+            "federation",
+            "set-timings",
+            "--returned-after",
+            other,
+            "--yes",
+        ];
         self.cli.run(&set).map(drop)
     }
 
@@ -186,7 +194,7 @@ impl Federation {
     pub fn is_lost(&self, site: usize) -> Result<bool> {
         let name = self.sites[site].name.as_str();
         let other = self.another(site)?;
-        let all = self.cli.json(&["--context", &self.sites[other].name, "list", "presences"])?;
+        let all = self.cli.json(&["--context", &self.sites[other].name, "get", "presences"])?;
         let mut lost = false;
         collect(&all, &mut |item| {
             lost |= item["metadata"]["name"] == name && item["status"]["lost"] == true;
@@ -201,8 +209,8 @@ impl Federation {
         self.cli.run(&[
             "--context",
             "s1",
+            "create",
             "role",
-            "bind",
             user,
             "softwarebetreiber",
             "--org",

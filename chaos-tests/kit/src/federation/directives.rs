@@ -81,26 +81,14 @@ impl Federation {
     pub fn sign_directive(&self, number: usize, file: &str) -> Result<()> {
         let context = coordinator(number);
         // Exit code 8 means that more signatures are needed.
-        self.cli
-            .run_to(&["--context", &context, "directive", "sign", file, "--yes"], &[0, 8])
-            .map(drop)
+        self.cli.run_to(&["--context", &context, "approve", file, "--yes"], &[0, 8]).map(drop)
     }
 
     /// Submits a directive at one site, and waits for `wait`, such as `20s`. Returns the output of
     /// the command.
     pub fn hand_in(&self, site: usize, file: &str, wait: &str) -> Result<Said> {
         let context = self.sites[site].name.as_str();
-        self.cli.say(&[
-            "--context",
-            context,
-            "directive",
-            "submit",
-            file,
-            "--wait",
-            wait,
-            "-o",
-            "json",
-        ])
+        self.cli.say(&["--context", context, "submit", file, "--wait", wait, "-o", "json"])
     }
 
     /// Excludes a site with as many signatures as needed, and submits the directive at another
@@ -122,6 +110,23 @@ impl Federation {
         let said = self.hand_in(at, &file, "30s")?;
         ensure!([0, 4].contains(&said.code), "handing in: {said:?}");
         serde_json::from_str(&said.out).with_context(|| format!("no JSON: {said:?}"))
+    }
+
+    /// Returns for each directive that a site holds whether the log has recorded it. Needs no quorum.
+    pub fn recorded_directives(&self, site: usize) -> Result<Vec<bool>> {
+        let context = &self.sites[site].name;
+        let table = self.cli.run(&[
+            "--lang",
+            "en",
+            "--context",
+            context,
+            "get",
+            "directives",
+            "-o",
+            "wide",
+        ])?;
+        let is_recorded = |row: &str| row.split_whitespace().nth_back(1) == Some("yes");
+        Ok(table.lines().skip(1).map(is_recorded).collect())
     }
 
     /// Returns a certificate for reading that a site issued to its organisation's administrator.
@@ -157,8 +162,13 @@ impl Federation {
     /// Returns the node of a site, as another site knows it.
     pub fn node_of(&self, site: usize, by: usize) -> Result<NodeId> {
         let name = self.sites[site].name.as_str();
-        let nodes =
-            self.cli.json(&["--context", &self.sites[by].name, "--stale", "list", "nodes"])?;
+        let nodes = self.cli.json(&[
+            "--context",
+            &self.sites[by].name,
+            "--consistency=stale",
+            "get",
+            "nodes",
+        ])?;
         let items = nodes["items"].as_array().cloned().unwrap_or_default();
         let node = items
             .iter()

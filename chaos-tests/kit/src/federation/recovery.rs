@@ -42,7 +42,15 @@ impl Federation {
 
     /// Like [`Self::recover_plan`], with a context that asks another site.
     pub fn recover_plan_by(&self, context: &str, answers: usize) -> Result<Value> {
-        let said = self.cli.say(&["--context", context, "recover", "plan", "-o", "json"])?;
+        let said = self.cli.say(&[
+            "--context",
+            context,
+            "federation",
+            "recover",
+            "--dry-run",
+            "-o",
+            "json",
+        ])?;
         ensure!([0, 4].contains(&said.code), "{said:?}");
         let plan: Value =
             serde_json::from_str(&said.out).with_context(|| format!("no JSON: {said:?}"))?;
@@ -76,8 +84,14 @@ impl Federation {
             std::fs::remove_file(&file)?;
         }
         let file = file.display().to_string();
-        let mut arguments =
-            vec!["--context", context, "recover", "draw", "--reason", "three data centres burnt"];
+        let mut arguments = vec![
+            "--context",
+            context,
+            "federation",
+            "recover",
+            "--reason",
+            "three data centres burnt",
+        ];
         arguments.extend(["--out", &file, "--yes", "-o", "json"]);
         for one in absent {
             arguments.extend(["--absent", one]);
@@ -95,8 +109,9 @@ impl Federation {
         let said = self.cli.say(&[
             "--context",
             context,
+            "federation",
             "recover",
-            "report",
+            "--report",
             "--data-dir",
             &data,
             "-o",
@@ -150,8 +165,8 @@ impl Federation {
         let bind = [
             "--context",
             &context,
+            "create",
             "role",
-            "bind",
             "admin",
             "plattformbetreiber",
             "--org",

@@ -19,14 +19,14 @@ fn write(federation: &Federation, site: usize, role: &str) {
         (&federation.sites[site].name, &federation.sites[site].organisation);
     federation
         .cli
-        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .run(&["--context", context, "create", "role", "admin", role, "--org", organisation])
         .unwrap();
 }
 
 fn bindings(federation: &Federation, site: usize) -> String {
     federation
         .cli
-        .run(&["--context", &federation.sites[site].name, "role", "list", "-o", "json"])
+        .run(&["--context", &federation.sites[site].name, "get", "role-bindings", "-o", "json"])
         .unwrap()
 }
 

@@ -46,8 +46,8 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     federation.cli.run(&[
         "--context",
         "s1",
+        "create",
         "role",
-        "bind",
         "admin",
         "plattformbetreiber",
         "--org",
@@ -71,7 +71,7 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     let status = federation.cli.say(&["--context", "s1", "status"])?;
     ensure!(status.out.contains("was rejected (it is of another building)"), "{status:?}");
     let deleted =
-        federation.cli.say(&["--context", "s1", "evidence", "delete", "c5-s1", "--yes"])?;
+        federation.cli.say(&["--context", "s1", "delete", "evidence", "c5-s1", "--yes"])?;
     ensure!(
         deleted.code == 1 && deleted.err.contains("until a coordinator accepts it"),
         "{deleted:?}"
@@ -84,7 +84,7 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     two.until("#review", "counts once it is accepted").await?;
     two.click("#review form:not(:has(.grave)) button").await?;
     two.until("#review .good", "accepted").await?;
-    let listed = federation.cli.run(&["--context", "s1", "evidence", "list"])?;
+    let listed = federation.cli.run(&["--context", "s1", "get", "evidence", "-o", "wide"])?;
     ensure!(
         listed.lines().any(|line| line.starts_with("c5-s1") && line.contains("accepted")),
         "{listed}"
@@ -93,8 +93,8 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     let reject = [
         "--context",
         "coordinator-1",
-        "evidence",
         "reject",
+        "evidence",
         "c5-s1",
         "--reason",
         "expired",
@@ -104,7 +104,7 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     two.until("#review", "rejected, does not count").await?;
     federation
         .cli
-        .run(&["--context", "coordinator-1", "evidence", "accept", "c5-s1", "--yes"])
+        .run(&["--context", "coordinator-1", "approve", "evidence", "c5-s1", "--yes"])
         .map(drop)
 }
 
@@ -114,8 +114,8 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     federation.cli.run(&[
         "--context",
         "s1",
+        "create",
         "role",
-        "bind",
         "admin",
         "softwarebetreiber",
         "--org",
@@ -123,8 +123,8 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     ])?;
     for name in ["near", "nearer"] {
         let ask = [
+            "create",
             "exception",
-            "request",
             name,
             "--workload",
             "kfz",
@@ -137,7 +137,7 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     // Exit code 8: another approval is needed.
     for (coordinator, code) in [("coordinator-1", 8), ("coordinator-2", 0)] {
         federation.cli.run_to(
-            &["--context", coordinator, "exception", "approve", "near", "--yes"],
+            &["--context", coordinator, "approve", "exception", "near", "--yes"],
             &[code],
         )?;
     }
@@ -154,8 +154,8 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     let end = [
         "--context",
         "coordinator-2",
+        "reject",
         "exception",
-        "end",
         "nearer",
         "--reason",
         "too near",
@@ -174,7 +174,7 @@ async fn name(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     one.click("#name button").await?;
     two.go("/coordinators").await?;
     two.until("#list", "Leitstelle Nord").await?;
-    let listed = federation.cli.run(&["--context", "coordinator-2", "coordinator", "list"])?;
+    let listed = federation.cli.run(&["--context", "coordinator-2", "get", "coordinators"])?;
     ensure!(listed.contains("Leitstelle Nord"), "{listed}");
     federation.cli.run(&["--context", "coordinator-1", "coordinator", "prove"])?;
     one.go("/record?author=coordinator").await?;
@@ -205,7 +205,7 @@ async fn suspension(federation: &Federation, one: &Browser, two: &Browser) -> Re
     ensure!(standing()?["status"]["standing"] == "active", "the site is still suspended");
 
     // Long enough to be signed on a busy machine.
-    let both = ["site", "suspend", "s2", "s3", "--reason", "a worm", "--until", "15s", "--yes"];
+    let both = ["suspend", "site", "s2", "s3", "--reason", "a worm", "--until", "15s", "--yes"];
     federation.cli.run(&[&["--context", "coordinator-1"][..], &both].concat())?;
     two.until("#suspension", "a worm").await?;
     two.until("#suspension", "Suspend now").await?;
@@ -415,8 +415,8 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     federation.cli.run(&[
         "--context",
         "s1",
+        "close",
         "task",
-        "done",
         "directive-1-1",
         "--what",
         "It is a new one",
@@ -429,7 +429,7 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
         federation.cli.run(&[
             "--context",
             "coordinator-1",
-            "directive",
+            "audit",
             "report",
             "1",
             "--out",

@@ -79,12 +79,12 @@ async fn excluded_site_is_disconnected_everywhere() {
     let standing = || {
         federation.cli.json(&["--context", "s1", "get", "sites", "s3"]).unwrap()["status"]["standing"].clone()
     };
-    federation.cli.run(&["--context", "coordinator-1", "site", "suspend", "s3", "--yes"]).unwrap();
+    federation.cli.run(&["--context", "coordinator-1", "suspend", "site", "s3", "--yes"]).unwrap();
     assert_eq!(
         (standing(), federation.is_connected(0, 2).unwrap()),
         (serde_json::json!("suspended"), true)
     );
-    federation.cli.run(&["--context", "coordinator-1", "site", "resume", "s3"]).unwrap();
+    federation.cli.run(&["--context", "coordinator-1", "resume", "site", "s3"]).unwrap();
     assert_eq!(standing(), serde_json::json!("active"));
     let staying = watch(&federation, 1, &ours).await;
 
@@ -159,15 +159,10 @@ async fn excluded_site_is_disconnected_everywhere() {
     });
     federation.start(2).await.unwrap();
     let all = || async {
-        let shown = federation.cli.json(&["--context", "s3", "directive", "list"])?;
-        ensure!(
-            shown[0]["receipts"].as_array().is_some_and(|all| all.len() == 3),
-            "not all have answered: {shown}"
-        );
-        ensure!(
-            shown[0]["recorded"] == true && shown[0]["awaited"] == serde_json::json!([]),
-            "{shown}"
-        );
+        // Exit code 0 means that the log has the directive, and that no receipt is missing.
+        federation.cli.run(&["--context", "s3", "describe", "directive", "1"])?;
+        let shown = federation.cli.run(&["--context", "s3", "get", "directives", "-o", "wide"])?;
+        ensure!(shown.contains("3 of 3"), "not all have answered: {shown}");
         Ok(())
     };
     until_async("receipts of all three", TIMEOUT, all).await.unwrap();
@@ -198,9 +193,9 @@ async fn excluded_site_is_disconnected_everywhere() {
     votes(&federation, 0, out, node).await.unwrap_err();
     // Exit code 4 means that the receipts of the other sites may not have arrived again yet.
     let shown =
-        federation.cli.run_to(&["--context", "s1", "directive", "show", "1"], &[0, 4]).unwrap();
+        federation.cli.run_to(&["--context", "s1", "describe", "directive", "1"], &[0, 4]).unwrap();
     assert!(shown.contains("exclude the site s4") && shown.contains("sold the keys"), "{shown}");
-    let members = federation.cli.json(&["--context", "s1", "list", "sites"]).unwrap().to_string();
+    let members = federation.cli.json(&["--context", "s1", "get", "sites"]).unwrap().to_string();
     assert!(members.contains("excluded"), "the log must contain the exclusion: {members}");
     let said = federation.draw_up(out, &[]).unwrap().0;
     assert!(
@@ -245,7 +240,7 @@ async fn excluded_organisation_loses_its_sites_and_keys() {
 
 /// Returns for each key of an organisation's users whether it was revoked.
 fn read_keys(federation: &Federation, organisation: &str) -> Vec<bool> {
-    let all = federation.cli.json(&["--context", "s1", "list", "keys"]).unwrap();
+    let all = federation.cli.json(&["--context", "s1", "get", "keys"]).unwrap();
     let keys = all["items"].as_array().unwrap().iter();
     let theirs = keys.filter(|key| key["spec"]["owner"]["user"]["organisation"] == organisation);
     theirs.map(|key| key["status"]["revoked"] == true).collect()
@@ -286,7 +281,7 @@ async fn excluded_leader_is_replaced() {
     // Writes continue without it.
     let context = federation.sites[at].name.as_str();
     let organisation = federation.sites[at].organisation.as_str();
-    let bind = ["--context", context, "role", "bind", "admin", "auditor", "--org", organisation];
+    let bind = ["--context", context, "create", "role", "admin", "auditor", "--org", organisation];
     federation.cli.run(&bind).unwrap();
     assert!(!federation.is_connected(at, out).unwrap());
 }
@@ -325,7 +320,10 @@ async fn exclusion_without_quorum_is_recorded_later() {
     }
 
     let get = |site: &str| {
-        federation.cli.run(&["--context", site, "--stale", "get", "directives"]).unwrap()
+        federation
+            .cli
+            .run(&["--context", site, "--consistency=stale", "get", "directives"])
+            .unwrap()
     };
     for listed in ["s1", "s2"].map(get) {
         assert!(listed.contains("in force, not recorded") && listed.contains("s3"), "{listed}");
@@ -337,12 +335,14 @@ async fn exclusion_without_quorum_is_recorded_later() {
 
     federation.start(3).await.unwrap();
     let recorded = || async {
-        let shown = federation.cli.json(&["--context", "s4", "--stale", "directive", "list"])?;
-        ensure!(shown[0]["recorded"] == true, "not recorded: {shown}");
+        ensure!(federation.recorded_directives(3)? == [true], "not recorded");
         Ok(())
     };
     until_async("the log recording the directive automatically", TIMEOUT, recorded).await.unwrap();
     federation.reads(3, &theirs).await.unwrap_err();
-    let listed = federation.cli.run(&["--context", "s4", "--stale", "get", "directives"]).unwrap();
+    let listed = federation
+        .cli
+        .run(&["--context", "s4", "--consistency=stale", "get", "directives"])
+        .unwrap();
     assert!(listed.matches("s3").count() == 1 && !listed.contains("not recorded"), "{listed}");
 }

@@ -40,7 +40,7 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     let theirs = federation.administrator_of(out).await.unwrap();
     federation.reads(0, &theirs).await.unwrap();
 
-    let said = second(&["proposal", "approve", &proposal, "--yes", "-o", "json"]).unwrap();
+    let said = second(&["approve", &proposal, "--yes", "-o", "json"]).unwrap();
     assert!([0, 4].contains(&said.code), "{said:?}");
     assert!(
         said.err.contains("voters remain"),
@@ -54,7 +54,7 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     }
     federation.reads(0, &ours).await.unwrap();
     let done = || async {
-        let proposals = federation.cli.json(&["--context", "s1", "list", "proposals"])?;
+        let proposals = federation.cli.json(&["--context", "s1", "get", "proposals"])?;
         let all = proposals["items"].as_array().cloned().unwrap_or_default();
         let ours = all
             .iter()
@@ -63,7 +63,7 @@ async fn last_signature_enforces_a_proposed_exclusion() {
         Ok(())
     };
     until_async("the proposal being done", TIMEOUT, done).await.unwrap();
-    let again = second(&["proposal", "approve", &proposal, "--yes"]).unwrap();
+    let again = second(&["approve", &proposal, "--yes"]).unwrap();
     assert!(again.code == 0 && again.out.contains("Carried out"), "{again:?}");
     // The list ends at the last entry that a majority of sites has signed.
     let recorded = || async {
@@ -99,18 +99,12 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     ];
     let said = federation.cli.run_to(&replace, &[8]).unwrap();
     let subject = serde_json::from_str::<Value>(&said).unwrap()["waiting"]["subject"].clone();
-    let approve =
-        ["--context", "coordinator-3", "proposal", "approve", subject.as_str().unwrap(), "--yes"];
+    let approve = ["--context", "coordinator-3", "approve", subject.as_str().unwrap(), "--yes"];
     federation.cli.run(&approve).unwrap();
     federation.sites[2].kill().unwrap();
     federation.return_as_new(2, 0).await.unwrap();
-    let answered = || async {
-        let shown = federation.cli.json(&["--context", "s3", "directive", "list"])?;
-        ensure!(
-            shown[0]["recorded"] == true && shown[0]["awaited"] == json!([]),
-            "the receipt of s3 is missing: {shown}"
-        );
-        Ok(())
-    };
+    // Exit code 0 means that the log has the directive, and that no receipt is missing.
+    let answered =
+        || async { federation.cli.run(&["--context", "s3", "describe", "directive", "1"]) };
     until_async("the receipt of the rebuilt site", TIMEOUT, answered).await.unwrap();
 }

@@ -79,7 +79,7 @@ async fn target_learns_of_a_sealed_exclusion_only_when_it_takes_effect() {
         &[2],
     );
     assert!(asked.err.contains("it learns of the exclusion"), "{asked:?}");
-    run(&federation, "s2", &["role", "bind", "admin", "plattformbetreiber", "--org", "o2"], &[0]);
+    run(&federation, "s2", &["create", "role", "admin", "plattformbetreiber", "--org", "o2"], &[0]);
     federation.advertise_api(1).unwrap();
     for context in ["coordinator-1", "coordinator-2"] {
         let knows_s2 = || {

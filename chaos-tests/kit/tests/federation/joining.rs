@@ -97,7 +97,7 @@ async fn fifty_simultaneous_requests(federation: &mut Federation) -> Result<()> 
 
     federation.approve(site, 1).await?;
     federation.approve(site, 2).await?;
-    let nodes = federation.cli.json(&["--context", "coordinator-1", "list", "nodes"])?;
+    let nodes = federation.cli.json(&["--context", "coordinator-1", "get", "nodes"])?;
     let of_site = count(&nodes, &|object| object["spec"]["site"] == "s5");
     ensure!(of_site == 1, "{of_site} nodes of s5 were admitted: {nodes}");
     Ok(())
@@ -242,7 +242,7 @@ fn names(federation: &Federation, kind: &str) -> Result<BTreeSet<String>> {
 }
 
 fn names_at(federation: &Federation, context: &str, kind: &str) -> Result<BTreeSet<String>> {
-    let out = federation.cli.run(&["--context", context, "list", kind, "-o", "name"])?;
+    let out = federation.cli.run(&["--context", context, "get", kind, "-o", "name"])?;
     let name = |line: &str| {
         Some(line.trim().rsplit('/').next()?.to_owned()).filter(|name| !name.is_empty())
     };

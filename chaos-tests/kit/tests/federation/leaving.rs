@@ -59,7 +59,7 @@ async fn leaving_organisation_moves_its_workloads_first() {
     let leave = |context: &str, more: &[&str]| {
         federation
             .cli
-            .say(&[&["--context", context, "org", "leave", &organisation, "--yes"], more].concat())
+            .say(&[&["--context", context, "leave", "org", &organisation, "--yes"], more].concat())
             .unwrap()
     };
     assert_eq!(leave("s1", &["--out", &export]).code, 1);
@@ -105,8 +105,8 @@ async fn leaving_organisation_moves_its_workloads_first() {
         .run(&[
             "--context",
             "s2",
+            "create",
             "role",
-            "bind",
             "admin",
             "auditor",
             "--org",

@@ -42,10 +42,10 @@ async fn printed_program_writes_and_reads_an_entry() {
         assert!(!done && refused.lines().count() == 1, "{refused}");
 
         let create =
-            ["--context", "s1", "user", "create", name, "--org", "o1", "--key", public.trim()];
+            ["--context", "s1", "create", "user", name, "--org", "o1", "--key", public.trim()];
         let created = federation.cli.json(&create).unwrap();
         let bind =
-            ["--context", "s1", "role", "bind", name, "cloud-service-anbieter", "--org", "o1"];
+            ["--context", "s1", "create", "role", name, "cloud-service-anbieter", "--org", "o1"];
         federation.cli.run(&bind).unwrap();
 
         for _ in 0..2 {
@@ -58,7 +58,7 @@ async fn printed_program_writes_and_reads_an_entry() {
             );
         }
 
-        let listed = federation.cli.json(&["--context", "s1", "list", "keys"]).unwrap().to_string();
+        let listed = federation.cli.json(&["--context", "s1", "get", "keys"]).unwrap().to_string();
         assert!(
             listed.contains(created["key"].as_str().unwrap()),
             "the key id in the output is not registered"

@@ -49,7 +49,7 @@ async fn expect_alarm(federation: &Federation, site: usize, remedy: Option<&str>
 }
 
 fn placements(federation: &Federation) -> Result<String> {
-    federation.cli.run(&["--context", "s1", "--stale", "get", "placements"])
+    federation.cli.run(&["--context", "s1", "--consistency=stale", "get", "placements"])
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -111,8 +111,10 @@ async fn open_lease_without_grants_raises_the_alarm() {
         federation.sites[site].kill().unwrap();
     }
     expect_alarm(&federation, 0, Some("no majority of voters grants")).await;
-    let lease =
-        federation.cli.json(&["--context", "s1", "--stale", "get", "leases", "s1-1"]).unwrap();
+    let lease = federation
+        .cli
+        .json(&["--context", "s1", "--consistency=stale", "get", "leases", "s1-1"])
+        .unwrap();
     assert_eq!(lease["status"]["open"], true, "VOID: the lease was closed");
     let listed = placements(&federation).unwrap();
     assert!(listed.contains("s1-1 (must stop: the cluster holds no lease)"), "{listed}");

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use serde_json::Value;
 use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, PROVIDER, TEMPLATE};
 use verbund_kit::{Federation, Settings};
 use verbund_testbed::until_blocking;
@@ -11,13 +10,11 @@ use verbund_testbed::until_blocking;
 const CLAIM: &str = "    - {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: rows}, \
     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}\n";
 
-/// Returns the sites whose clusters have the claim of an order.
-fn sites_with_claim(market: &Market<'_>, order: &str) -> Result<Vec<Value>> {
-    let shown = market.run(PROVIDER, &format!("workload show {order} -o json"))?;
-    let shown: Value = serde_json::from_str(&shown)?;
-    let copies = shown["data"].as_array().into_iter().flatten();
-    let with_claim = copies.filter(|copy| copy["found"].to_string().contains("\"rows\""));
-    Ok(with_claim.map(|copy| copy["site"].clone()).collect())
+/// Returns the clusters that have the claim of an order.
+fn clusters_with_claim(market: &Market<'_>, order: &str) -> Result<Vec<String>> {
+    let shown = market.run(PROVIDER, &format!("describe workload {order}"))?;
+    let rows = shown.lines().filter(|row| row.contains("  PersistentVolumeClaim rows  "));
+    Ok(rows.filter_map(|row| row.split(' ').next()).map(str::to_owned).collect())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -53,11 +50,14 @@ async fn change_that_would_leave_a_volume_behind_is_declined() -> Result<()> {
 
     until_blocking("the move of one service, and the refusal", Duration::from_secs(30), || {
         let shown = market.run(CUSTOMER, "describe order melde-db")?;
-        let sites = sites_with_claim(&market, "cache")?;
+        let clusters = clusters_with_claim(&market, "cache")?;
         let log = verbund_testbed::tail(&federation.cli.path("serve.log"));
-        ensure!(sites == ["s1", "s2"] && shown.contains("without its data"), "{sites:?}\n{log}");
+        ensure!(
+            clusters == ["s1-1", "s2-1"] && shown.contains("without its data"),
+            "{clusters:?}\n{log}"
+        );
         Ok(())
     })?;
-    ensure!(sites_with_claim(&market, "melde-db")? == ["s1"]);
+    ensure!(clusters_with_claim(&market, "melde-db")? == ["s1-1"]);
     Ok(())
 }

@@ -14,8 +14,8 @@ async fn to_do_page_leads_owner_and_coordinator_through_a_failover() -> Result<(
     federation.cli.run(&[
         "--context",
         "s1",
+        "create",
         "role",
-        "bind",
         "admin",
         "softwarebetreiber",
         "--org",

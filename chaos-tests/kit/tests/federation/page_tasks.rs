@@ -17,7 +17,7 @@ async fn users_finish_their_tasks_on_the_page() {
     federation.simulate_clusters().await.unwrap();
     federation
         .cli
-        .run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])
+        .run(&["--context", "s1", "create", "role", "admin", "softwarebetreiber", "--org", "o1"])
         .unwrap();
     let operator = Operator::new(&federation, "ops", 0).await.unwrap();
     let all = ["kfz", "melde", "wohngeld"]
@@ -312,8 +312,8 @@ async fn rejection(federation: &Federation, page: &Browser, coordinator: &Browse
     federation.cli.run(&[
         "--context",
         "s1",
+        "create",
         "exception",
-        "request",
         "near",
         "--workload",
         "kfz",
@@ -357,8 +357,8 @@ async fn hand_over(
     federation.cli.run(&[
         "--context",
         COORDINATOR,
-        "org",
         "update",
+        "org",
         "o3",
         "--add-role",
         "softwarebetreiber",
@@ -366,8 +366,8 @@ async fn hand_over(
     federation.cli.run(&[
         "--context",
         "s3",
+        "create",
         "role",
-        "bind",
         "admin",
         "softwarebetreiber",
         "--org",

@@ -25,7 +25,7 @@ fn write(federation: &Federation, site: usize, role: &str) {
         (&federation.sites[site].name, &federation.sites[site].organisation);
     federation
         .cli
-        .run(&["--context", context, "role", "bind", "admin", role, "--org", organisation])
+        .run(&["--context", context, "create", "role", "admin", role, "--org", organisation])
         .unwrap();
 }
 
@@ -133,14 +133,8 @@ async fn longest_log_founds_the_next_generation() {
     until_async("the next generation", TIMEOUT, founded).await.unwrap();
     // Now the log contains the exclusion.
     let recorded = || async {
-        let shown = federation.cli.json(&[
-            "--context",
-            &name(&federation, survivor),
-            "directive",
-            "list",
-        ])?;
-        let all = shown.as_array().cloned().unwrap_or_default();
-        ensure!(all.len() == 2 && all.iter().all(|one| one["recorded"] == true), "{shown}");
+        let recorded = federation.recorded_directives(survivor)?;
+        ensure!(recorded == [true, true], "{recorded:?}");
         Ok(())
     };
     until_async("both directives in the log", TIMEOUT, recorded).await.unwrap();
@@ -204,7 +198,8 @@ async fn longest_log_founds_the_next_generation() {
     until_async("three members of the new generation", TIMEOUT, returned).await.unwrap();
     let context = name(&federation, survivor);
     let organisation = federation.sites[survivor].organisation.clone();
-    let bind = ["--context", &context, "role", "bind", "admin", "auditor", "--org", &organisation];
+    let bind =
+        ["--context", &context, "create", "role", "admin", "auditor", "--org", &organisation];
     federation.cli.run(&bind).unwrap();
 }
 
@@ -246,13 +241,8 @@ async fn found_alone(federation: &Federation, site: usize) {
     let founded = || async {
         let status = federation.status(site)?;
         ensure!(status["federation"]["generation"] == 1 && !status["leader"].is_null(), "{status}");
-        let held = federation.cli.json(&[
-            "--context",
-            &federation.sites[site].name,
-            "directive",
-            "list",
-        ])?;
-        ensure!(held[0]["recorded"] == true, "not recorded: {held}");
+        let recorded = federation.recorded_directives(site)?;
+        ensure!(recorded.first() == Some(&true), "not recorded: {recorded:?}");
         Ok(())
     };
     until_async("the next generation", TIMEOUT, founded).await.unwrap();
@@ -333,7 +323,7 @@ async fn voter_that_missed_a_departure_returns_after_a_recovery() {
     federation.sites[behind].kill().unwrap();
     let (site, export) = (federation.sites[leaves].name.clone(), cli.path("export.json"));
     let export = export.display().to_string();
-    cli.say(&["--context", &site, "site", "leave", &site, "--out", &export, "--yes"]).unwrap();
+    cli.say(&["--context", &site, "leave", "site", &site, "--out", &export, "--yes"]).unwrap();
     let left = || async { expect_members(&federation, 0, 3) };
     until_async("three members", TIMEOUT, left).await.unwrap();
     for site in [leaves, lost] {

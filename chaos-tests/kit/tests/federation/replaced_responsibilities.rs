@@ -57,16 +57,16 @@ impl Scene {
 async fn roles_owners_and_coordinator_keys_can_be_replaced() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let scene = Scene(Federation::of(3, settings).await.unwrap());
-    let bind = ["role", "bind", "admin", "softwarebetreiber", "--org", "o3"];
+    let bind = ["create", "role", "admin", "softwarebetreiber", "--org", "o3"];
     let said = scene.run("s3", &bind, &[1]);
     assert!(said.err.contains("verbund update org"), "{said:?}");
-    scene.run("coordinator-1", &["org", "update", "o3", "--add-role", "softwarebetreiber"], &[0]);
+    scene.run("coordinator-1", &["update", "org", "o3", "--add-role", "softwarebetreiber"], &[0]);
     scene.run("s3", &bind, &[0]);
     scene.run(
         "s3",
         &[
-            "org",
             "update",
+            "org",
             "o3",
             "--display-name",
             "Amt 3",
@@ -75,11 +75,11 @@ async fn roles_owners_and_coordinator_keys_can_be_replaced() {
         ],
         &[0],
     );
-    let shown = scene.run("s1", &["org", "show", "o3"], &[0]).out;
+    let shown = scene.run("s1", &["describe", "org", "o3"], &[0]).out;
     assert!(shown.contains("Amt 3") && shown.contains("cloud@o3.example"), "{shown}");
     let said = scene.run(
         "coordinator-1",
-        &["org", "update", "o3", "--remove-role", "softwarebetreiber"],
+        &["update", "org", "o3", "--remove-role", "softwarebetreiber"],
         &[1],
     );
     assert!(said.err.contains("o3.admin still has the role"), "{said:?}");
@@ -124,11 +124,11 @@ async fn roles_owners_and_coordinator_keys_can_be_replaced() {
     for coordinator in ["coordinator 1 (key", "coordinator 2 (key"] {
         assert_eq!(told.matches(coordinator).count(), 1, "{told}");
     }
-    scene.run("s1", &["role", "bind", "admin", "softwarebetreiber", "--org", "o1"], &[0]);
-    let proposal = scene.proposed("coordinator-1", &["workload", "hand-over", "kfz", "--to", "o1"]);
-    scene.run("coordinator-2", &["proposal", "approve", &proposal, "--yes"], &[8]);
+    scene.run("s1", &["create", "role", "admin", "softwarebetreiber", "--org", "o1"], &[0]);
+    let proposal = scene.proposed("coordinator-1", &["update", "workload", "kfz", "--to", "o1"]);
+    scene.run("coordinator-2", &["approve", &proposal, "--yes"], &[8]);
     assert_eq!(scene.owner(), "o3", "the new owner must approve the change first");
-    scene.run("s1", &["proposal", "approve", &proposal, "--yes"], &[0]);
+    scene.run("s1", &["approve", &proposal, "--yes"], &[0]);
     assert_eq!(scene.owner(), "o1");
     scene.until_status("s1", "verbund update workload", 0);
 

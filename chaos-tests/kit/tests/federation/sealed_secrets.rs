@@ -109,10 +109,10 @@ impl Scene {
         federation.sites[OTHER].clusters[cluster].launch(&cli).unwrap();
 
         let scene = Self { federation, clusters, hidden: Canary::new().value };
-        scene.cli(&["role", "bind", "admin", "softwarebetreiber", "--org", "o1"]);
+        scene.cli(&["create", "role", "admin", "softwarebetreiber", "--org", "o1"]);
 
         let measured = || async {
-            let all = scene.federation.cli.json(&["--context", "s1", "list", "clusters"])?;
+            let all = scene.federation.cli.json(&["--context", "s1", "get", "clusters"])?;
             let items = all["items"].as_array().cloned().unwrap_or_default();
             let ready =
                 items.iter().filter(|one| one["status"]["observation"]["ready"] == true).count();
@@ -235,8 +235,9 @@ impl Scene {
         let (code, out, said) = say("apply", &[]);
         assert!(code == Some(0) && out.contains("unchanged"), "{out}{said}");
         assert_eq!(say("plan", &[]).0, Some(0), "{:?}", say("plan", &[]));
-        let recipients =
-            || self.cli(&["secret", "show", "manifest-secrets", "--workload", "amt", "-o", "json"]);
+        let recipients = || {
+            self.cli(&["describe", "secret", "manifest-secrets", "--workload", "amt", "-o", "json"])
+        };
         assert!(!recipients().contains("\"s2\""), "{}", recipients());
         describe("zwei", &["s1", "s2"]);
         let (code, out, said) = say("apply", &[]);
@@ -261,13 +262,8 @@ impl Scene {
         let path = self.federation.cli.path("bericht.html");
         let write = || async {
             let _none = std::fs::remove_file(&path);
-            let said = self.say(&[
-                "directive",
-                "report",
-                "1",
-                "--out",
-                path.to_str().context("no UTF-8")?,
-            ]);
+            let said =
+                self.say(&["audit", "report", "1", "--out", path.to_str().context("no UTF-8")?]);
             ensure!(said.code == 0, "{said:?}");
             let report = std::fs::read_to_string(&path)?;
             ensure!(
@@ -285,10 +281,10 @@ impl Scene {
         let path = self.federation.cli.path("bericht.txt");
         std::fs::write(&path, &details.value).unwrap();
         let report =
-            ["finding", "report", "offen", "--site", "s1", "--summary", "Ein Zugang steht offen"];
+            ["create", "finding", "offen", "--site", "s1", "--summary", "Ein Zugang steht offen"];
         self.cli(&[&report[..], &["--details", path.to_str().unwrap()], to].concat());
         std::fs::remove_file(&path).unwrap();
-        let shown = self.cli(&["finding", "show", "offen"]);
+        let shown = self.cli(&["describe", "finding", "offen"]);
         assert!(shown.contains("Ein Zugang steht offen") && shown.contains(to[1]), "{shown}");
         details
     }
@@ -299,7 +295,16 @@ impl Scene {
         let (name, data) = (site.name.to_string(), site.data_dir().display().to_string());
         self.federation
             .cli
-            .say(&["--context", &name, "finding", "open", "offen", "--data-dir", &data])
+            .say(&[
+                "--context",
+                &name,
+                "describe",
+                "finding",
+                "offen",
+                "--details",
+                "--data-dir",
+                &data,
+            ])
             .unwrap()
     }
 
@@ -343,9 +348,9 @@ impl Scene {
         let mut told = 0;
         for arguments in [
             &["get", "secrets", "kfz.db", "-o", "json"][..],
-            &["list", "secrets", "-o", "yaml"],
-            &["secret", "list"],
-            &["secret", "show", "db", "--workload", "kfz"],
+            &["get", "secrets", "-o", "yaml"],
+            &["get", "secrets", "-o", "wide"],
+            &["describe", "secret", "db", "--workload", "kfz"],
             &["get", "workloads", "kfz", "-o", "json"],
             &["get", "placements", "kfz", "-o", "json"],
             &["why", "kfz", "-o", "json"],
@@ -460,7 +465,7 @@ async fn plaintext_exists_only_at_recipients() {
     ];
     scene.cli(&set);
     scene.settled(&second).await;
-    let shown = scene.cli(&["secret", "show", "db", "--workload", "kfz"]);
+    let shown = scene.cli(&["describe", "secret", "db", "--workload", "kfz"]);
     assert!(shown.contains("password") && !second.occurs_in(&shown), "{shown}");
 
     let among = Canary::new();
@@ -494,7 +499,7 @@ async fn plaintext_exists_only_at_recipients() {
 
     scene.cli(&["delete", "workloads", "amt", "--yes"]);
     let gone = || async {
-        let left = scene.cli(&["secret", "list"]);
+        let left = scene.cli(&["get", "secrets", "-o", "wide"]);
         ensure!(!left.contains("amt"), "{left}");
         Ok(())
     };
@@ -513,7 +518,7 @@ async fn plaintext_exists_only_at_recipients() {
         3,
         "the finding still needs the former key"
     );
-    scene.cli(&["finding", "delete", "offen", "--yes"]);
+    scene.cli(&["delete", "finding", "offen", "--yes"]);
     scene.federation.cli.run(&forget).unwrap();
     let third = Canary::new();
     let from = scene.file(&third);
@@ -552,7 +557,7 @@ async fn plaintext_exists_only_at_recipients() {
     }
     // Reading its memory pauses a daemon, so its site may count as lost for a while.
     let relocate = || async {
-        let said = scene.say(&["relocate", "kfz", "--to", "s3-1", "--yes"]);
+        let said = scene.say(&["move", "kfz", "--to", "s3-1", "--yes"]);
         ensure!(said.code == 0, "{said:?}");
         Ok(())
     };
@@ -579,7 +584,7 @@ async fn exclusion_marks_known_secrets_for_rotation() {
     let set = ["secret", "set", "db", "--workload", "kfz", "--from-file", &from];
     // Seal it to all sites that could run the workload.
     scene.cli(&[&set[..], &["--yes"]].concat());
-    let to_rotate = ["secret", "list", "--to-rotate"];
+    let to_rotate = ["get", "secrets", "--to-rotate"];
     assert_eq!(scene.say(&to_rotate).code, 0);
     scene.report(&["--to", "s3"]);
     let (said, _) = scene.federation.draw_up(OTHER, &[]).unwrap();
@@ -591,7 +596,7 @@ async fn exclusion_marks_known_secrets_for_rotation() {
     assert!(!seen["recordedAfterMs"].is_null(), "{seen}");
     let said = scene.say(&to_rotate);
     assert!(said.code == 3 && said.out.contains("kfz") && said.out.contains("s3"), "{said:?}");
-    let findings = scene.cli(&["finding", "list"]);
+    let findings = scene.cli(&["get", "findings", "-o", "wide"]);
     assert!(
         findings.lines().any(|line| line.contains("offen") && line.trim_end().ends_with("s3")),
         "{findings}"
@@ -625,6 +630,6 @@ async fn exclusion_marks_known_secrets_for_rotation() {
         assert!(report.to_lowercase().contains(&held.to_lowercase()), "{held}: {report}");
     }
     assert!(!report.contains("NOT VALID"), "the signature of a receipt is invalid: {report}");
-    scene.cli(&["finding", "delete", "offen", "--yes"]);
+    scene.cli(&["delete", "finding", "offen", "--yes"]);
     scene.reported("o1/admin deleted the finding offen").await;
 }

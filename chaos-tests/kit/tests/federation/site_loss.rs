@@ -2,10 +2,10 @@
 //! (`kill -9` of daemon and agent), leader or not, its parallel workloads become ready elsewhere,
 //! based on a verdict of a majority of voters. An exclusive workload of level `guard` moves only
 //! after such a verdict has ended its lease, one of level `agent` only after an operator's
-//! `fence confirm`. A site that is isolated while its cluster runs keeps its parallel workloads and
-//! fences its exclusive ones. After its return, it restarts none of the exclusive ones, and gives
-//! up the others. If failover needs a decision, an incident asks the operator, and the workload
-//! does not move before that.
+//! `cluster confirm-stopped`. A site that is isolated while its cluster runs keeps its parallel
+//! workloads and fences its exclusive ones. After its return, it restarts none of the exclusive
+//! ones, and gives up the others. If failover needs a decision, an incident asks the operator, and
+//! the workload does not move before that.
 //!
 //! Tests wait for conditions, and print how long they took. No test depends on timing.
 
@@ -336,8 +336,8 @@ async fn exclusive_workload_moves_only_after_fencing() {
     let confirm = [
         "--context",
         &context,
-        "fence",
-        "confirm",
+        "cluster",
+        "confirm-stopped",
         "fenced",
         "--cluster",
         &cluster,
@@ -427,8 +427,15 @@ async fn isolated_site_keeps_only_parallel_workloads() {
 
 /// Returns the open incidents of a workload, as the command line lists them.
 fn incidents(federation: &Federation, workload: &str) -> Result<Vec<Incident>> {
-    let list =
-        federation.cli.json(&["--context", "s1", "incident", "list", "--workload", workload])?;
+    let list = federation.cli.json(&[
+        "--context",
+        "s1",
+        "get",
+        "incidents",
+        "--open",
+        "--workload",
+        workload,
+    ])?;
     let items = list["items"].as_array().ok_or_else(|| anyhow::anyhow!("no list: {list}"))?;
     let whole = |item: &serde_json::Value| {
         let mut fields = item["spec"].clone();
@@ -447,7 +454,7 @@ async fn failover_on_request_waits_for_the_operator() {
     let (mut federation, operator) = federation().await;
     federation
         .cli
-        .run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])
+        .run(&["--context", "s1", "create", "role", "admin", "softwarebetreiber", "--org", "o1"])
         .unwrap();
     // The operator's context uses the first site. Another site is lost, which does not lead.
     let leader = federation.leader(0).unwrap();

@@ -21,7 +21,7 @@ use crate::Federation;
 const START: Duration = Duration::from_secs(300);
 
 /// Option that confirms that the content of the volumes stays where it is.
-const EMPTY: &str = "--start-empty";
+const EMPTY: &str = "--accept=empty-volumes";
 
 /// Waits until `look` succeeds. Checks only once a second, because each check starts a process.
 async fn until_slowly<T, F: Future<Output = Result<T>>>(
@@ -112,7 +112,7 @@ impl Application {
 
     /// Returns the images of its pods.
     pub fn images(&self, federation: &Federation) -> Result<BTreeSet<String>> {
-        let render = ["-o", "json", "workload", "render", "--org", federation.organisation()];
+        let render = ["-o", "json", "plan", "--render", "--org", federation.organisation()];
         let text = self.run(federation.cli(), &render)?;
         let mut images = BTreeSet::new();
         let mut open: Vec<Value> =
@@ -261,8 +261,8 @@ impl Application {
                 let confirm = [
                     "--context",
                     &owner,
-                    "fence",
-                    "confirm",
+                    "cluster",
+                    "confirm-stopped",
                     self.name,
                     "--cluster",
                     cluster.as_str(),
@@ -276,13 +276,14 @@ impl Application {
         }
     }
 
-    /// Runs `verbund failback`, and waits until the workload serves at the member `to`.
+    /// Runs `verbund move --back`, and waits until the workload serves at the member `to`.
     pub async fn move_back(&self, federation: &Federation, to: usize) -> Result<()> {
         federation.cli().run(&[
             "--context",
             &person(federation, 0),
-            "failback",
+            "move",
             self.name,
+            "--back",
             "--yes",
             EMPTY,
         ])?;

@@ -20,8 +20,8 @@ pub async fn mixed_releases(old_binary: &Path) -> Result<()> {
     kit.cli.run(&[
         "--context",
         "s1",
+        "create",
         "role",
-        "bind",
         "admin",
         "softwarebetreiber",
         "--org",

@@ -20,7 +20,7 @@ client-large-answer = die Antwort ist länger, als diese Version von verbund ann
 client-odd-remedy = „verbund --version“ hier und auf der Maschine des Daemons ausführen und die Versionen vergleichen.
 client-unreachable-remedy = Mit „verbund context show“ die Adressen prüfen, und ob dort ein Daemon läuft. Ist der Standort ausgefallen, einen anderen fragen: verbund context add NAME --replace --other STANDORT=HOST:PORT
 client-no-quorum = die Mehrheit der stimmberechtigten Knoten ist nicht erreichbar
-client-no-quorum-remedy = „verbund status“ zeigt, welche Knoten fehlen. Mit --stale zeigen Befehle, die nur lesen, den Stand dieses Standorts und dessen Alter. Änderungen und aktuelle Daten brauchen die Mehrheit.
+client-no-quorum-remedy = „verbund status“ zeigt, welche Knoten fehlen. Mit --consistency stale zeigen Befehle, die nur lesen, den Stand dieses Standorts und dessen Alter. Änderungen und aktuelle Daten brauchen die Mehrheit.
 client-role-remedy = „verbund get organisations“ zeigt die eigenen Rollen der Organisation. Sie bestimmen, welche Rollen sie vergeben darf. Ein Koordinator ergänzt eine: verbund update org NAME --add-role ROLLE
 client-clocks-remedy = „date“ auf dieser Maschine und am Standort ausführen, um zu sehen, welche Uhr falsch geht. Diese Uhr von einem Zeitdienst (NTP) stellen lassen. Wenige Sekunden später funktionieren Befehle wieder.
 client-clock-remedy = Die Uhr dieser Maschine von einem Zeitdienst (NTP) stellen lassen. Dann den Befehl wiederholen.
@@ -85,7 +85,7 @@ context-other-not-asked = { $site }: wird noch nicht gefragt, weil der Vertrauen
 context-other-form = { $got } nennt keinen Standort. STANDORT=HOST:PORT angeben
 context-learned = { $time }, bei Index { $index }
 asking-no-key = die Anfrage lässt sich nicht signieren: das neue Benutzerzertifikat läuft binnen einer Minute ab. Die Uhr dieser Maschine von einem Zeitdienst (NTP) stellen lassen
-client-full-disk-remedy = „verbund status“ zeigt, wo Platz zu schaffen ist. Ist die Platte ganz voll, zeigt --stale den Stand dieses Standorts.
+client-full-disk-remedy = „verbund status“ zeigt, wo Platz zu schaffen ist. Ist die Platte ganz voll, zeigt --consistency stale den Stand dieses Standorts.
 client-no-site-remedy = Die Standorte auflisten: verbund get sites
 client-not-now-remedy = Ein Wartungsfenster abwarten, oder mit --emergency --reason TEXT einen Notfall-Change daraus machen. Ein Notfall-Change muss danach geprüft werden.
 client-planning = { $workload } planen

@@ -20,7 +20,7 @@ alarm-no-lease-refused = Sein Agent fragt nach der Lease, aber keine Mehrheit de
 alarm-no-lease-silent = Sein Agent verlängert die Lease nicht. Prüfen, ob der Agent und der Daemon von { $site } laufen und einander erreichen, und das Log des Agenten lesen. Oder ein Fachverfahren umziehen: verbund failover NAME
 alarm-node-removed = Der Standort { $site } meldet, dass dieser Knoten endgültig entfernt wurde. Diesen Knoten anhalten. Ist sein Standort noch Mitglied, einen neuen Knoten hinzufügen (verbund node add). Wurde der Standort ausgeschlossen, braucht er eine Einladung und neue Schlüssel.
 
-notice-no-leader = Kein Leader mit Quorum ist erreichbar. Dieser Standort kann nicht schreiben, und Lesen geht nur mit --stale. „verbund check network“ zeigt, welche Verbindung fehlt.
+notice-no-leader = Kein Leader mit Quorum ist erreichbar. Dieser Standort kann nicht schreiben, und Lesen geht nur mit --consistency stale. „verbund check network“ zeigt, welche Verbindung fehlt.
 notice-voter-lags = Knoten { $node } von { $site } antwortet, empfängt aber keine Nachrichten vom Leader. Seine Stimme zählt deshalb nicht. Dort „verbund check network“ ausführen.
 notice-unheard = Dieser Knoten weiß noch nicht, welche Anordnungen es gibt, weil noch keine Mehrheit der Standorte geantwortet hat. Bis dahin stimmt er nicht ab. Er fragt weiter. „verbund check network“ zeigt, welche Standorte er nicht erreicht.
 notice-restored = Dieser Knoten wurde aus einer Sicherung wiederhergestellt. Er nimmt nicht teil, bis die Koordinatoren von ihm aus die nächste Verbundgeneration gründen (verbund federation recover --dry-run).

@@ -20,7 +20,7 @@ client-odd-answer = cannot parse the answer: { $reason }
 client-odd-remedy = Run "verbund --version" here and on the daemon's machine, and compare the versions.
 client-unreachable-remedy = Check the addresses with "verbund context show", and that a daemon runs there. If the site is lost, ask another one: verbund context add NAME --replace --other SITE=HOST:PORT
 client-no-quorum = the majority of the voters cannot be reached
-client-no-quorum-remedy = "verbund status" shows which nodes are missing. With --stale, commands that only read show the state that this site has, and its age. Changes and fresh reads need the majority.
+client-no-quorum-remedy = "verbund status" shows which nodes are missing. With --consistency stale, commands that only read show the state that this site has, and its age. Changes and fresh reads need the majority.
 client-role-remedy = "verbund get organisations" shows the organisation's own roles, which decide what it can give. A coordinator adds a role to it: verbund update org NAME --add-role ROLE
 client-clocks-remedy = Run "date" on this machine and at the site to see which clock is wrong. Have a time service (NTP) set that clock. Commands work again a few seconds later.
 client-clock-remedy = Have a time service (NTP) set this machine's clock. Then run the command again.
@@ -85,7 +85,7 @@ context-other-not-asked = { $site }: not asked yet, because its trust anchor is 
 context-other-form = { $got } does not name a site. Write SITE=HOST:PORT
 context-learned = { $time }, at index { $index }
 asking-no-key = cannot sign the request: the new user certificate expires within a minute. Have a time service (NTP) set this machine's clock
-client-full-disk-remedy = "verbund status" shows where to free some space. If the disk is completely full, --stale shows what this site has.
+client-full-disk-remedy = "verbund status" shows where to free some space. If the disk is completely full, --consistency stale shows what this site has.
 client-no-site-remedy = List the sites: verbund get sites
 client-not-now-remedy = Wait for a maintenance window, or make it an emergency change with --emergency --reason TEXT. An emergency change must be reviewed afterwards.
 client-planning = planning the workload { $workload }

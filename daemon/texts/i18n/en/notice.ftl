@@ -20,7 +20,7 @@ alarm-no-lease-refused = Its agent asks for the lease, but no majority of voters
 alarm-no-lease-silent = Its agent does not renew the lease. Check that the agent and the daemon of { $site } run and reach each other, and read the agent's log. To move a workload instead: verbund failover NAME
 alarm-node-removed = The site { $site } reports that this node was removed permanently. Stop this node. If its site is still a member, add a new node (verbund node add). If the site was excluded, it needs an invitation and new keys.
 
-notice-no-leader = No leader with a quorum is reachable. This site cannot write, and reads need --stale. "verbund check network" shows which connection is missing.
+notice-no-leader = No leader with a quorum is reachable. This site cannot write, and reads need --consistency stale. "verbund check network" shows which connection is missing.
 notice-voter-lags = Node { $node } at { $site } answers, but does not receive the leader's messages, so its vote does not count. Run "verbund check network" there.
 notice-unheard = This node does not know yet which directives exist, because a majority of sites has not answered. Until then it does not vote. It continues to ask. "verbund check network" shows which sites it cannot reach.
 notice-restored = This node was restored from a backup. It does not take part until the coordinators found the next federation generation from it (verbund federation recover --dry-run).

@@ -20,8 +20,8 @@ fn coordinators_appoint_an_administrator() {
     let second = cli.new_key("coordinator", "two").unwrap();
     context("two");
     let two = [
-        "proposal",
-        "set-coordinators",
+        "coordinator",
+        "set",
         "--coordinator",
         &first,
         "--coordinator",
@@ -36,11 +36,10 @@ fn coordinators_appoint_an_administrator() {
 
     // Coordinators cannot add a key as administrators do. The error names the command for them.
     let new = cli.new_key("user", "berta").unwrap();
-    let said =
-        by("one", &["user", "add-key", "anna", "--org", "dataport", "--key", &new]).expect(1);
+    let said = by("one", &["create", "key", "anna", "--org", "dataport", "--key", &new]).expect(1);
     assert!(said.err.contains("verbund create administrator dataport"), "{}", said.all());
     let appoint =
-        ["org", "appoint-administrator", "dataport", "--user", "berta", "--key", &new, "--yes"];
+        ["create", "administrator", "dataport", "--user", "berta", "--key", &new, "--yes"];
     by("one", &appoint).expect(8);
     let proposals = by("two", &["get", "proposals", "-o", "json"]).expect(0).json();
     let waits = proposals["items"]
@@ -50,9 +49,9 @@ fn coordinators_appoint_an_administrator() {
         .find(|one| one["status"]["done"] == false)
         .unwrap();
     let hash = &waits["metadata"]["name"].as_str().unwrap()[..12];
-    let said = by("two", &["proposal", "show", hash]).expect(0);
+    let said = by("two", &["describe", "proposal", hash]).expect(0);
     assert!(said.out.contains("appoints berta as an administrator of dataport"), "{}", said.all());
-    let said = by("two", &["proposal", "approve", hash, "--yes"]).expect(0);
+    let said = by("two", &["approve", hash, "--yes"]).expect(0);
     assert!(said.out.contains("berta"), "{}", said.all());
 
     let said = by("anna", &["status"]);
@@ -67,5 +66,5 @@ fn coordinators_appoint_an_administrator() {
     let is_lost = |key: &&serde_json::Value| key["spec"]["owner"]["user"]["user"] == "anna";
     let lost = keys["items"].as_array().unwrap().iter().find(is_lost).unwrap();
     let lost = &lost["metadata"]["name"].as_str().unwrap()[..12];
-    by("berta", &["user", "revoke-key", lost, "--org", "dataport", "--yes"]).expect(0);
+    by("berta", &["delete", "key", lost, "--org", "dataport", "--yes"]).expect(0);
 }

@@ -40,7 +40,7 @@ fn writes_continue_after_clearing_a_fork_alarm() {
 
     let (key, data) = (cli.new_key("user", "paul").unwrap(), cli.text("nord/data"));
     let mut create =
-        vec!["--lang", "en", "--context", "one", "org", "create", "amt", "--display-name", "Amt"];
+        vec!["--lang", "en", "--context", "one", "create", "org", "amt", "--display-name", "Amt"];
     create.extend([
         "--role",
         "plattformbetreiber",
@@ -52,7 +52,7 @@ fn writes_continue_after_clearing_a_fork_alarm() {
     let said = cli.until(&create, |said| said.err.contains("forked"));
     assert!(said.err.contains("verbund node clear-alarms"), "{}", said.all());
 
-    let clear = ["--lang", "en", "alarm", "clear", "--data-dir", &data];
+    let clear = ["--lang", "en", "node", "clear-alarms", "--data-dir", &data];
     let said = cli.call(&clear).expect(2);
     assert!(
         said.err.contains("forked") && said.err.contains("--yes"),

@@ -218,7 +218,14 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
 
     // The firewall rules contain both listeners.
     let said = cli
-        .call(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord/verbund.yaml")])
+        .call(&[
+            "--lang",
+            "en",
+            "node",
+            "firewall-rules",
+            "--config",
+            &cli.text("nord/verbund.yaml"),
+        ])
         .expect(0);
     assert!(
         said.out.contains(&nord.pki_port.to_string()) && said.out.contains("SPIFFE"),
@@ -248,8 +255,8 @@ fn excluded_site_has_an_empty_bundle() {
     let exclude = [
         "--context",
         "one",
-        "site",
         "exclude",
+        "site",
         "sued",
         "--reason",
         "sold its keys",
@@ -333,7 +340,17 @@ fn expired_revocation_list_blocks_access_until_renewed() {
     std::fs::write(&revoked, "damaged").unwrap();
     let _ = std::fs::remove_dir_all(cli.path(".cache/verbund"));
     let _at_nord = nord.serve(&cli).unwrap();
-    let read = ["--lang", "en", "--context", "anna", "get", "sites", "--stale", "--deadline", "5s"];
+    let read = [
+        "--lang",
+        "en",
+        "--context",
+        "anna",
+        "get",
+        "sites",
+        "--consistency=stale",
+        "--deadline",
+        "5s",
+    ];
     let said = cli.until(&read, |said| said.err.contains("revocation list"));
     assert!(said.code != 0 && said.err.contains("expired"), "{}", said.all());
     std::fs::remove_file(&revoked).unwrap();

@@ -82,8 +82,8 @@ impl Scene {
         self.cli.bare_command(&[
             "--lang",
             lang,
-            "workload",
-            "render",
+            "plan",
+            "--render",
             "-f",
             &self.cli.text("kfz.yaml"),
             "-o",

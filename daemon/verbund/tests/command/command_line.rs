@@ -14,11 +14,11 @@ fn help_lists_values_in_one_language() {
 
     for (arguments, values) in [
         (&["found"][..], &["koordinierungsstelle", "DE-NI"][..]),
-        (&["org", "create"], &["plattformbetreiber", "softwarelieferant"]),
-        (&["role", "bind"], &["cloud-service-anbieter", "auditor"]),
+        (&["create", "org"], &["plattformbetreiber", "softwarelieferant"]),
+        (&["create", "role"], &["cloud-service-anbieter", "auditor"]),
         (&["join"], &["DE-BW", "DE-TH"]),
         (&["get"], &["catalogue", "admissions"]),
-        (&["watch"], &["role-bindings"]),
+        (&["describe"], &["role-bindings"]),
     ] {
         for lang in ["de", "en"] {
             let text = help(&[&["--lang", lang], arguments].concat());
@@ -40,14 +40,14 @@ fn help_lists_values_in_one_language() {
 fn wrong_values_are_explained_in_german() {
     let cli = UserCli::temporary().unwrap();
     for (arguments, words) in [
-        (&["role", "bind", "anna", "admin", "--org", "o"][..], "unbekannter Wert admin"),
+        (&["create", "role", "anna", "admin", "--org", "o"][..], "unbekannter Wert admin"),
         (&["get", "site-s"], "unbekannte Art site-s"),
-        (&["site", "show", "Nord!"], "ist kein gültiger Name"),
-        (&["site", "update", "nord", "--land", "NDS"], "ist kein Land"),
-        (&["node", "remove", "7"], "keine Knotenkennung"),
-        (&["proposal", "show", "abc"], "Mindestens"),
+        (&["resume", "site", "Nord!"], "ist kein gültiger Name"),
+        (&["update", "site", "nord", "--land", "NDS"], "ist kein Land"),
+        (&["node", "back", "7"], "keine Knotenkennung"),
+        (&["describe", "proposal", "abc"], "Mindestens"),
         (&["coordinator", "replace", "eins", "--key", "x"], "keine ganze Zahl"),
-        (&["site", "show", "nord", "sued"], "sued"),
+        (&["resume", "site", "nord", "sued"], "sued"),
     ] {
         let said = cli.bare(&[&["--lang", "de"], arguments].concat()).expect(2);
         assert!(said.err.contains(words), "{arguments:?}: {}", said.err);
@@ -69,7 +69,8 @@ fn missing_files_and_wrong_passphrases_are_explained() {
 
     // Open a site's keys with a wrong passphrase.
     let data = cli.text("data");
-    cli.call(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &data]).expect(0);
+    cli.call(&["keys", "init", "--site", "nord", "--federation", "dvc", "--data-dir", &data])
+        .expect(0);
     cli.secret("passphrase", "wrong\n").unwrap();
     let invitation = invitation(&cli);
 
@@ -139,13 +140,15 @@ fn join_needs_the_keys_of_the_invited_site() {
     let said = join(&empty).expect(1);
     assert!(said.err.contains("verbund keys init --site nord --federation dvc"), "{}", said.err);
     assert!(!cli.path("empty").exists(), "the data directory must not be created");
-    cli.call(&["init", "--site", "sued", "--federation", "dvc", "--data-dir", &other]).expect(0);
+    cli.call(&["keys", "init", "--site", "sued", "--federation", "dvc", "--data-dir", &other])
+        .expect(0);
     let said = join(&other).expect(1);
     assert!(said.err.contains("sued.dvc") && said.err.contains("nord.dvc"), "{}", said.err);
     assert!(!cli.path("other/join.json").exists(), "no request may be signed");
     // With the right keys, the request is signed. Only the contact does not answer.
     let right = cli.text("right");
-    cli.call(&["init", "--site", "nord", "--federation", "dvc", "--data-dir", &right]).expect(0);
+    cli.call(&["keys", "init", "--site", "nord", "--federation", "dvc", "--data-dir", &right])
+        .expect(0);
     join(&right).expect(1);
     assert!(cli.path("right/join.json").exists());
 }
@@ -157,8 +160,8 @@ fn passphrase_source_follows_the_documented_order() {
     cli.secret("verbund.yaml", "passphraseSource: file:/of/the/file\n").unwrap();
 
     let config = |arguments: &[&str], variable: Option<&str>| {
-        let mut command = cli
-            .bare_command(&[&["-o", "json", "config"], arguments, &["--config", &file]].concat());
+        let mut command =
+            cli.bare_command(&[&["-o", "json"], arguments, &["--config", &file]].concat());
         variable.map(|value| command.env("VERBUND_PASSPHRASE_SOURCE", value));
         Said::from(command.output().unwrap())
     };
@@ -173,12 +176,12 @@ fn passphrase_source_follows_the_documented_order() {
     };
 
     assert_eq!(
-        shown(&config(&["show"], None)),
+        shown(&config(&["node", "config"], None)),
         ("file:/of/the/file".to_owned(), format!("{file}:1"))
     );
 
     // For the site's keys, the file overrides the variable, which is meant for users' keys.
-    let said = config(&["show"], Some("env:X"));
+    let said = config(&["node", "config"], Some("env:X"));
     assert_eq!(
         shown(&said),
         ("file:/of/the/file".to_owned(), format!("{file}:1")),
@@ -188,7 +191,7 @@ fn passphrase_source_follows_the_documented_order() {
 
     // The flag overrides both.
     for variable in [None, Some("env:X")] {
-        let said = config(&["show", "--passphrase-source", "prompt"], variable);
+        let said = config(&["node", "config", "--passphrase-source", "prompt"], variable);
         assert_eq!(
             shown(&said),
             ("prompt".to_owned(), "--passphrase-source".to_owned()),
@@ -197,19 +200,22 @@ fn passphrase_source_follows_the_documented_order() {
         );
     }
 
-    // `config check` tries to read the passphrase file.
-    let said = config(&["check"], None).expect(3);
+    // `check config` tries to read the passphrase file.
+    let said = config(&["check", "config"], None).expect(3);
     assert!(
         said.err.contains("/of/the/file") && said.err.contains(&format!("{file}:1")),
         "{}",
         said.err
     );
-    config(&["check", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))], None)
-        .expect(0);
+    config(
+        &["check", "config", "--passphrase-source", &format!("file:{}", cli.text("passphrase"))],
+        None,
+    )
+    .expect(0);
 
     // Without the setting in the file, the variable applies.
     cli.secret("verbund.yaml", "site: nord\n").unwrap();
-    let said = config(&["show"], Some("env:X"));
+    let said = config(&["node", "config"], Some("env:X"));
     assert_eq!(
         shown(&said),
         ("env:X".to_owned(), "VERBUND_PASSPHRASE_SOURCE".to_owned()),
@@ -231,7 +237,7 @@ fn configured_passphrase_source_opens_the_sites_keys() {
     .unwrap();
 
     // The environment contains the source of a user's passphrase, which is a different one.
-    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    cli.call(&["keys", "init", "--federation", "dvc", "--config", &config]).expect(0);
     let invitation = invitation(&cli);
     let join = ["--lang", "en", "join", &invitation, "--config", &config, "--land", "DE-SH"];
 
@@ -260,21 +266,23 @@ fn missing_configuration_is_reported() {
     for (lang, words) in [("en", "no configuration found"), ("de", "keine Konfiguration gefunden")]
     {
         // Operators would put a matrix of mere defaults into a firewall request.
-        let said = cli.call(&["--lang", lang, "network", "matrix"]).expect(2);
+        let said = cli.call(&["--lang", lang, "node", "firewall-rules"]).expect(2);
         assert!(
             said.err.contains(words) && said.err.contains("--config") && said.out.is_empty(),
             "{}",
             said.all()
         );
-        let said = cli.call(&["--lang", lang, "config", "check"]).expect(4);
+        let said = cli.call(&["--lang", lang, "check", "config"]).expect(4);
         assert!(said.err.contains(words), "{}", said.all());
     }
 
     // A file or a flag is enough.
     cli.secret("verbund.yaml", "site: nord\n").unwrap();
     let file = cli.text("verbund.yaml");
-    assert!(cli.call(&["network", "matrix", "--config", &file]).expect(0).out.contains("7100"));
-    let said = cli.call(&["config", "check", "--site", "nord"]).expect(0);
+    assert!(
+        cli.call(&["node", "firewall-rules", "--config", &file]).expect(0).out.contains("7100")
+    );
+    let said = cli.call(&["check", "config", "--site", "nord"]).expect(0);
     assert!(!said.err.contains("no configuration"), "{}", said.all());
 }
 
@@ -288,7 +296,7 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         &format!("site: nord\ndataDir: {data}\nadvertise: ['nord.example:7100']\n"),
     )
     .unwrap();
-    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    cli.call(&["keys", "init", "--federation", "dvc", "--config", &config]).expect(0);
 
     let pin = "ab".repeat(32);
     let other = format!("sued={pin}");
@@ -306,12 +314,12 @@ fn json_and_yaml_do_not_depend_on_the_language() {
         &["keys", "show", &key],
         &["context", "list"],
         &["context", "show", "one"],
-        &["config", "show", "--config", &config],
-        &["config", "check", "--config", &config],
-        &["network", "matrix", "--config", &config, "--context", "none"],
+        &["node", "config", "--config", &config],
+        &["check", "config", "--config", &config],
+        &["node", "firewall-rules", "--config", &config, "--context", "none"],
         &[
-            "network",
-            "matrix",
+            "node",
+            "firewall-rules",
             "--config",
             &config,
             "--syslog-address",
@@ -321,8 +329,8 @@ fn json_and_yaml_do_not_depend_on_the_language() {
             "--context",
             "none",
         ],
-        &["network", "check", "--config", &config, "--context", "none"],
-        &["init", "--federation", "dvc", "--config", &config],
+        &["check", "network", "--config", &config, "--context", "none"],
+        &["keys", "init", "--federation", "dvc", "--config", &config],
         &["context", "add", "one", "--replace", "--key", &reference],
     ];
 

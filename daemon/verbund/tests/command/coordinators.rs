@@ -20,8 +20,8 @@ fn log_format_is_upgraded_step_by_step() {
         "en",
         "--context",
         "anna",
-        "org",
         "update",
+        "org",
         "dataport",
         "--display-name",
         "Dataport",
@@ -32,15 +32,18 @@ fn log_format_is_upgraded_step_by_step() {
     // From format 6 on, one step reaches the newest.
     for (before, format) in (1..).zip((2..=6).chain([verbund_machine::FORMAT])) {
         let plan = format!("Every node supports log format {format}; {before} is in use");
-        assert!(one(&["upgrade", "plan"]).expect(5).out.contains(&plan));
-        one(&["upgrade", "apply", "--yes"]).expect(0);
+        assert!(one(&["federation", "upgrade", "--dry-run"]).expect(5).out.contains(&plan));
+        one(&["federation", "upgrade", "--yes"]).expect(0);
     }
 
     cli.call(&rename).expect(0);
     let in_use = format!("Log format {} is in use", verbund_machine::FORMAT);
-    assert!(one(&["upgrade", "plan"]).expect(0).out.contains(&in_use));
+    assert!(one(&["federation", "upgrade", "--dry-run"]).expect(0).out.contains(&in_use));
     assert!(
-        one(&["upgrade", "apply", "--yes"]).expect(1).err.contains("no node supports a newer one")
+        one(&["federation", "upgrade", "--yes"])
+            .expect(1)
+            .err
+            .contains("no node supports a newer one")
     );
 }
 
@@ -54,7 +57,7 @@ fn proving_a_key_extends_its_validity() {
         cli.call(&[&["--lang", "en", "--context", "one", "coordinator"], arguments].concat())
     };
 
-    let said = one(&["list"]).expect(0);
+    let said = cli.call(&["--lang", "en", "--context", "one", "get", "coordinators"]).expect(0);
     assert!(
         said.out.contains("valid") && said.out.contains("1 of 1 coordinators can decide"),
         "{}",
@@ -67,7 +70,6 @@ fn proving_a_key_extends_its_validity() {
     // Sites cannot appoint coordinators while enough are left.
     let said = one(&[
         "appoint",
-        "new",
         "--coordinator",
         &cli.new_key("coordinator", "c2").unwrap(),
         "--threshold",
@@ -83,7 +85,9 @@ fn new_federation_uses_the_newest_log_format() {
     let cli = UserCli::temporary().unwrap();
     let nord = site_with_pki(&cli, "nord");
     let _running = found(&cli, &nord);
-    let said = cli.call(&["--lang", "en", "--context", "one", "upgrade", "plan"]).expect(0);
+    let said = cli
+        .call(&["--lang", "en", "--context", "one", "federation", "upgrade", "--dry-run"])
+        .expect(0);
     assert!(
         said.out.contains(&format!("Log format {} is in use", verbund_machine::FORMAT)),
         "{}",
@@ -122,7 +126,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
     let running = site.serve(cli).unwrap();
     site.add_context(cli, "anna", "anna").unwrap();
     let bind =
-        ["--context", "anna", "role", "bind", "anna", "plattformbetreiber", "--org", "dataport"];
+        ["--context", "anna", "create", "role", "anna", "plattformbetreiber", "--org", "dataport"];
     cli.until(&bind, |said| said.code == 0);
     running
 }
@@ -137,7 +141,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     let by = |context: &str, arguments: &[&str]| {
         cli.call(&[&["--lang", "en", "--context", context], arguments].concat())
     };
-    let said = by("one", &["coordinator", "list"]).expect(0);
+    let said = by("one", &["get", "coordinators"]).expect(0);
     assert!(
         said.out.contains("lapsed; for exclusions")
             && said.out.contains("0 of 1 coordinators can decide"),
@@ -170,26 +174,16 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
     std::fs::rename(cli.path("nord/data/keys/root.key"), medium.join("root.key")).unwrap();
     let appoint = |key: &str, file: &str| {
         let (key, file) = (cli.new_key("coordinator", key).unwrap(), cli.text(file));
-        let new = [
-            "coordinator",
-            "appoint",
-            "new",
-            "--coordinator",
-            &key,
-            "--threshold",
-            "1",
-            "--out",
-            &file,
-        ];
+        let new =
+            ["coordinator", "appoint", "--coordinator", &key, "--threshold", "1", "--out", &file];
         by("anna", &new).expect(8);
-        by("anna", &["coordinator", "appoint", "submit", &file]).expect(2);
+        by("anna", &["submit", &file]).expect(2);
         let medium = cli.text("medium");
         let said = cli.call(&[
             "--lang",
             "en",
-            "coordinator",
-            "appoint",
-            "sign",
+            "approve",
+            "appointment",
             &file,
             "--data-dir",
             &medium,
@@ -200,7 +194,7 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
             said.expect(0).err.contains(&key),
             "the command must show each key before it signs"
         );
-        let said = by("anna", &["coordinator", "appoint", "submit", &file, "-o", "json"]).expect(0);
+        let said = by("anna", &["submit", &file, "-o", "json"]).expect(0);
         let value: serde_json::Value = serde_json::from_str(&said.out).unwrap();
         assert!(value["resource"]["status"]["effective"].is_string(), "{}", said.all());
         value["appointment"].as_str().unwrap().to_owned()
@@ -219,12 +213,12 @@ fn sites_appoint_coordinators_after_all_keys_lapsed() {
 
     // The former coordinator objects to the first appointment. The site itself withdraws the second
     // one.
-    by("one", &["coordinator", "appoint", "object", &first[..8]]).expect(0);
+    by("one", &["reject", "appointment", &first[..8]]).expect(0);
     assert!(
-        by("one", &["coordinator", "list"]).expect(0).out.contains("stopped by the coordinators")
+        by("one", &["get", "coordinators"]).expect(0).out.contains("stopped by the coordinators")
     );
     let second = appoint("c3", "second.json");
-    by("anna", &["coordinator", "appoint", "withdraw", &second[..8], "--site", "nord"]).expect(0);
+    by("anna", &["reject", "appointment", &second[..8], "--site", "nord"]).expect(0);
     assert!(!by("anna", &["status"]).expect(3).out.contains("coordinators-appointed"));
     // The list ends at the last entry that a majority of sites has signed, which takes a moment.
     let words = [

@@ -42,10 +42,10 @@ fn agreed(
     Ok(session.negotiated_key_exchange_group().unwrap().name())
 }
 
-const HYBRID: [&str; 2] = ["--groups", "SECP256R1MLKEM768"];
+const SET_HYBRID: [&str; 4] = ["federation", "set-crypto", "--groups", "SECP256R1MLKEM768"];
 
-fn crypto(cli: &UserCli, arguments: &[&str]) -> Said {
-    cli.call(&[&["--lang", "en", "--context", "one", "crypto"], arguments].concat())
+fn as_coordinator(cli: &UserCli, arguments: &[&str]) -> Said {
+    cli.call(&[&["--lang", "en", "--context", "one"], arguments].concat())
 }
 
 /// Returns the sites whose nodes do not support the plan, each with the obstacles.
@@ -73,21 +73,21 @@ fn writes_continue_while_the_crypto_profile_changes() {
 
     // Once all nodes have reported what they support, the plan names west, and the change is
     // rejected.
-    let plan = [&["plan"], &HYBRID[..], &["-o", "json"]].concat();
+    let plan = [&SET_HYBRID[..], &["--dry-run"], &["-o", "json"]].concat();
     let can = serde_json::json!([{ "groups": { "can": ["secp256r1", "secp384r1"] } }]);
-    cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| {
+    cli.until(&[&["--context", "one"], &plan[..]].concat(), |said| {
         said.code == 3 && stragglers(said) == [("west".to_owned(), can.clone())]
     });
-    let said = crypto(&cli, &[&["plan"], &HYBRID[..]].concat()).expect(3);
+    let said = as_coordinator(&cli, &[&SET_HYBRID[..], &["--dry-run"]].concat()).expect(3);
     assert!(
         said.out.contains("west") && said.out.contains("only secp384r1, secp256r1"),
         "{}",
         said.all()
     );
-    let apply = [&["apply"], &HYBRID[..], &["--yes"]].concat();
-    let said = crypto(&cli, &apply).expect(3);
+    let apply = [&SET_HYBRID[..], &["--yes"]].concat();
+    let said = as_coordinator(&cli, &apply).expect(3);
     assert!(said.err.contains("--leave-behind"), "{}", said.all());
-    let shown = crypto(&cli, &["show", "-o", "json"]).expect(0).json();
+    let shown = as_coordinator(&cli, &["describe", "crypto", "-o", "json"]).expect(0).json();
     assert_eq!(
         (&shown["profile"]["version"], shown["nodes"].as_array().unwrap().len()),
         (&1.into(), 3)
@@ -97,7 +97,7 @@ fn writes_continue_while_the_crypto_profile_changes() {
     drop(at_west);
     std::fs::write(&path, whole).unwrap();
     let _at_west = west.serve(&cli).unwrap();
-    cli.until(&[&["--context", "one", "crypto"], &plan[..]].concat(), |said| said.code == 5);
+    cli.until(&[&["--context", "one"], &plan[..]].concat(), |said| said.code == 5);
 
     // Before the change, clients without the hybrid key exchange are accepted.
     let old: [&'static dyn SupportedKxGroup; 2] = [SECP384R1, SECP256R1];
@@ -111,9 +111,9 @@ fn writes_continue_while_the_crypto_profile_changes() {
     }
     let load = Writers::start(&cli, &[("anna", "nord"), ("sued", "sued"), ("west", "west")]);
     load.wait_for_writes();
-    crypto(&cli, &apply).expect(0);
+    as_coordinator(&cli, &apply).expect(0);
     load.wait_for_writes();
-    cli.until(&["--context", "west", "crypto", "show", "-o", "json"], |said| {
+    cli.until(&["--context", "west", "describe", "crypto", "-o", "json"], |said| {
         said.code == 0 && said.json()["profile"]["version"] == 2
     });
     // After the change, every listener uses only the hybrid key exchange, whatever the client
@@ -139,10 +139,10 @@ fn writes_continue_while_the_crypto_profile_changes() {
     load.wait_for_writes();
 
     // A weaker profile is rejected, and the same profile changes nothing.
-    let back = ["plan", "--groups", "SECP256R1MLKEM768,secp384r1"];
-    assert!(crypto(&cli, &back).expect(3).out.contains("can only become stronger"));
-    crypto(&cli, &["apply", "--groups", "secp384r1", "--yes"]).expect(3);
-    crypto(&cli, &[&["plan"], &HYBRID[..]].concat()).expect(0);
+    let back = ["federation", "set-crypto", "--dry-run", "--groups", "SECP256R1MLKEM768,secp384r1"];
+    assert!(as_coordinator(&cli, &back).expect(3).out.contains("can only become stronger"));
+    as_coordinator(&cli, &["federation", "set-crypto", "--groups", "secp384r1", "--yes"]).expect(3);
+    as_coordinator(&cli, &[&SET_HYBRID[..], &["--dry-run"]].concat()).expect(0);
     assert!(load.end() > 20);
 
     // A restarted site connects to the others with the new profile.

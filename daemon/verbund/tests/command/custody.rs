@@ -189,8 +189,8 @@ fn federation_works_with_all_keys_in_a_token() {
     assert!(!said.out.contains("sealed file") && said.out.contains("dvc"), "{}", said.out);
     let create = |name| {
         [
-            "org",
             "create",
+            "org",
             name,
             "--display-name",
             "A",
@@ -216,9 +216,9 @@ fn federation_works_with_all_keys_in_a_token() {
 
     // The coordinator's key in the token also signs directives.
     let (file, reason) = (cli.text("exclusion.json"), "its keys were copied");
-    let exclude = ["org", "exclude", "akdb", "--reason", reason, "--file-only", "--out", &file];
+    let exclude = ["exclude", "org", "akdb", "--reason", reason, "--file-only", "--out", &file];
     vault.run(&[&exclude[..], &["--yes"]].concat()).expect(0);
-    vault.run(&["directive", "submit", &file, "--site", "nord"]).expect(0);
+    vault.run(&["submit", &file, "--site", "nord"]).expect(0);
     let said = vault.run(&["get", "organisations", "akdb", "-o", "json"]).expect(0);
     assert_eq!(said.json()["status"]["standing"], "excluded");
 
@@ -259,7 +259,7 @@ fn missing_token_blocks_only_new_certificates() {
         .expect(0);
     // These users have their keys in files, so that any failure is due to the site's token.
     let create = |user: &str, key: &str| {
-        ["--context", "anna", "user", "create", user, "--org", "dataport", "--key", key]
+        ["--context", "anna", "create", "user", user, "--org", "dataport", "--key", key]
             .map(str::to_owned)
     };
     for user in ["dora", "emil"] {
@@ -270,12 +270,11 @@ fn missing_token_blocks_only_new_certificates() {
             .expect(0);
     }
     vault
-        .run(&["--context", "anna", "role", "bind", "dora", "administrator", "--org", "dataport"])
+        .run(&["--context", "anna", "create", "role", "dora", "administrator", "--org", "dataport"])
         .expect(0);
     cli.call(&["--context", "dora", "get", "sites"]).expect(0);
     let log = cli.path("watch.log");
-    let _watching =
-        cli.spawn(&["--context", "dora", "watch", "users", "--from", "1"], &log).unwrap();
+    let _watching = cli.spawn(&["--context", "dora", "get", "users", "--watch"], &log).unwrap();
     until_true("the watch did not start", || {
         std::fs::read_to_string(&log).unwrap().contains("dora")
     });
@@ -287,8 +286,8 @@ fn missing_token_blocks_only_new_certificates() {
     cli.call(&[
         "--context",
         "dora",
-        "user",
         "create",
+        "user",
         "frieda",
         "--org",
         "dataport",
@@ -318,6 +317,7 @@ fn backup_check_rejects_a_token_with_other_keys() {
     };
     vault
         .run(&[
+            "keys",
             "init",
             "--site",
             "nord",
@@ -333,6 +333,7 @@ fn backup_check_rejects_a_token_with_other_keys() {
         .run(&[
             "--lang",
             "en",
+            "keys",
             "init",
             "--site",
             "nord",
@@ -376,8 +377,18 @@ fn backup_check_rejects_a_token_with_other_keys() {
     let said = check("false", &["--data-dir", &data]).expect(3);
     assert!(said.out.contains("initialised again"), "{}", said.all());
     let other = cli.text("other");
-    let make =
-        ["init", "--site", "nord", "--federation", "dvc", "--data-dir", &other, "--custody", &uri];
+    let make = [
+        "keys",
+        "init",
+        "--site",
+        "nord",
+        "--federation",
+        "dvc",
+        "--data-dir",
+        &other,
+        "--custody",
+        &uri,
+    ];
     Said::from(vault.command(&make, "false").output().unwrap()).expect(0);
     let said = check("false", &["--data-dir", &data]).expect(3);
     assert!(said.out.contains("this is another token"), "{}", said.all());
@@ -394,6 +405,7 @@ fn wrong_pin_creates_no_keys() {
         let init = [
             "--lang",
             lang,
+            "keys",
             "init",
             "--site",
             "nord",

@@ -56,8 +56,8 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
     let _first = cluster(&cli, &nord, "nord-1");
     label(&cli, "nord-1");
     let leased = |count| move |said: &Said| said.out.matches("\"open\": true").count() == count;
-    cli.until(&["-o", "json", "list", "leases"], leased(1));
-    cli.until(&["-o", "json", "list", "clusters"], |said| said.out.contains("\"measured\""));
+    cli.until(&["-o", "json", "get", "leases"], leased(1));
+    cli.until(&["-o", "json", "get", "clusters"], |said| said.out.contains("\"measured\""));
     let (exclusive, parallel) =
         (data!({ "exclusive": { "fence": "agent" } }), data!({ "parallel": { "copies": 1 } }));
     for (name, mode, labels) in [
@@ -67,12 +67,12 @@ fn drained_cluster_is_empty_until_its_workloads_are_brought_back() {
     ] {
         cli.call(&["apply", "-f", &document(&cli, name, mode, &labels)]).expect(0);
     }
-    cli.until(&["-o", "json", "list", "placements"], |said| {
+    cli.until(&["-o", "json", "get", "placements"], |said| {
         said.out.matches("\"phase\": \"ready\"").count() == 3
     });
     let _second = cluster(&cli, &nord, "nord-2");
-    cli.until(&["-o", "json", "list", "leases"], leased(2));
-    cli.until(&["-o", "json", "list", "clusters"], |said| {
+    cli.until(&["-o", "json", "get", "leases"], leased(2));
+    cli.until(&["-o", "json", "get", "clusters"], |said| {
         said.out.matches("\"measured\"").count() == 2
     });
 

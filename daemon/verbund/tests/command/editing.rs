@@ -209,7 +209,7 @@ fn without_a_cache(cli: &UserCli) {
             .unwrap()
             .into()
     };
-    assert!(read(&["list", "sites"]).expect(0).out.contains("nord"));
-    let said = read(&["site", "update", "nord", "--land", "DE-SH"]).expect(1);
+    assert!(read(&["get", "sites"]).expect(0).out.contains("nord"));
+    let said = read(&["update", "site", "nord", "--land", "DE-SH"]).expect(1);
     assert!(said.err.contains("XDG_STATE_HOME"), "{}", said.err);
 }

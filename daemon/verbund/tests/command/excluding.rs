@@ -114,7 +114,7 @@ fn clients_leave_an_excluded_site_that_keeps_running() {
 
     let said = on("desk", "--context there status").expect(3);
     assert!(said.out.contains("If you operate sued, stop its daemon"), "{}", said.all());
-    let said = on("desk", "--context there --stale get sites sued -o json").expect(0);
+    let said = on("desk", "--context there --consistency stale get sites sued -o json").expect(0);
     assert_eq!(said.json()["status"]["standing"], "excluded");
 
     // No later command connects to the address of sued, whichever context it uses.
@@ -199,8 +199,8 @@ fn exclusion_impact_comes_from_a_remaining_site() {
         "en",
         "--context",
         "there",
-        "site",
         "exclude",
+        "site",
         "sued",
         "--reason",
         "copied keys",

@@ -87,24 +87,24 @@ fn commands_work_from_founding_to_node_replacement() {
     cli.until(&["--context", "one", "status"], |said| matches!(said.code, 0 | 4));
 
     // An empty list gives a readable message.
-    let said = cli.call(&["--lang", "en", "list", "catalogue"]).expect(0);
+    let said = cli.call(&["--lang", "en", "get", "catalogue"]).expect(0);
     assert!(!said.err.contains("no catalogue"), "{}", said.err);
     let said = cli.call(&["--lang", "de", "get", "sites", "west"]).expect(1);
     assert!(said.err.contains("verbund get sites"), "{}", said.err);
     // A user without permission gets advice, in German.
     nord.add_context(&cli, "anna", "anna").unwrap();
     let said = cli
-        .call(&["--lang", "de", "--context", "anna", "policy", "delete", "x", "--yes"])
+        .call(&["--lang", "de", "--context", "anna", "delete", "policy", "x", "--yes"])
         .expect(1);
     assert!(said.err.contains("--context"), "{}", said.err);
 
     // A site requests admission, and is listed while it waits.
     let mut create =
-        vec!["org", "create", "akdb", "--display-name", "AKDB", "--role", "plattformbetreiber"];
+        vec!["create", "org", "akdb", "--display-name", "AKDB", "--role", "plattformbetreiber"];
     create.extend(["--administrator", "bert", "--administrator-key", &bert]);
     cli.call(&create).expect(0);
     let (invitation, config) = (cli.text("invitation"), cli.text("sued/verbund.yaml"));
-    cli.call(&["init", "--federation", "dvc", "--config", &config]).expect(0);
+    cli.call(&["keys", "init", "--federation", "dvc", "--config", &config]).expect(0);
     reject_request(&cli, &sued);
     cli.call(&["invite", "sued", "--org", "akdb", "--out", &invitation]).expect(0);
     let (api, key) =
@@ -115,9 +115,9 @@ fn commands_work_from_founding_to_node_replacement() {
     join.extend(["--address", &api, "--context", "sued", "--key", &key]);
     let mut joining = cli.spawn(&join, &cli.path("join.log")).unwrap();
     let hash = request_of(&cli, "sued");
-    let said = cli.call(&["--lang", "en", "site", "list"]).expect(0);
+    let said = cli.call(&["--lang", "en", "get", "sites", "-o", "wide"]).expect(0);
     assert!(said.out.contains("sued") && said.out.contains("0 of 2"), "{}", said.out);
-    assert!(cli.call(&["site", "show", "sued"]).expect(8).out.contains("DE-BY"));
+    assert!(cli.call(&["describe", "site", "sued"]).expect(8).out.contains("DE-BY"));
     assert!(cli.call(&["--lang", "en", "status"]).out.contains("sued (akdb)"));
 
     // Starting the daemon now, or joining again with another Land, reports the waiting request.
@@ -149,7 +149,7 @@ fn commands_work_from_founding_to_node_replacement() {
 
     // A repeated approval counts only once, so the request still waits.
     let approve = |context| {
-        cli.call(&["--context", context, "site", "approve", "sued", "--hash", &hash, "--yes"])
+        cli.call(&["--context", context, "approve", "site", "sued", "--hash", &hash, "--yes"])
     };
     approve("one").expect(8);
     let said = approve("one").expect(8);
@@ -176,10 +176,19 @@ fn commands_work_from_founding_to_node_replacement() {
     let shown = || cli.call(&["--context", "one", "context", "show", "one"]).expect(0).out;
     cli.call(&["--context", "one", "status"]);
     assert!(shown().contains(&format!("sued: 127.0.0.1:{}", sued.admin_port)), "{}", shown());
-    cli.call(&["--context", "sued", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
-        .expect(0);
+    cli.call(&[
+        "--context",
+        "sued",
+        "create",
+        "role",
+        "bert",
+        "plattformbetreiber",
+        "--org",
+        "akdb",
+    ])
+    .expect(0);
     let moved = |addresses: &[&str]| {
-        let mut update = vec!["--context", "sued", "node", "update", "0.2"];
+        let mut update = vec!["--context", "sued", "update", "node", "0.2"];
         addresses.iter().for_each(|address| update.extend(["--address", address]));
         cli.call(&update).expect(0);
         cli.call(&["--context", "one", "get", "sites"]).expect(0);
@@ -190,7 +199,7 @@ fn commands_work_from_founding_to_node_replacement() {
     assert!(shown().contains(&format!("sued: 127.0.0.1:{}\n", sued.admin_port)), "{}", shown());
 
     // Replacing a node that still answers needs explicit consent.
-    let replace = ["--lang", "en", "--context", "one", "node", "replace-voter", "0.2", "--yes"];
+    let replace = ["--lang", "en", "--context", "one", "node", "replace", "0.2", "--yes"];
     let said = cli.call(&replace).expect(3);
     assert!(
         said.err.contains("sued") && said.err.contains("--accept running-node"),
@@ -203,13 +212,19 @@ fn commands_work_from_founding_to_node_replacement() {
     // Only nord votes. Without it, sued answers: with stale data on request, otherwise with an
     // error about the quorum.
     drop(at_nord);
-    let said = cli.call(&["--lang", "en", "--context", "one", "get", "sites", "--stale"]).expect(0);
+    let said = cli
+        .call(&["--lang", "en", "--context", "one", "get", "sites", "--consistency=stale"])
+        .expect(0);
     assert!(said.out.contains("nord") && said.err.contains("sued"), "{}", said.all());
     let said = cli.call(&["--lang", "en", "--context", "one", "get", "sites"]).expect(1);
-    assert!(said.err.contains("majority") && said.err.contains("--stale"), "{}", said.err);
-    // `network check` works without a majority, too.
+    assert!(
+        said.err.contains("majority") && said.err.contains("--consistency stale"),
+        "{}",
+        said.err
+    );
+    // `check network` works without a majority, too.
     let said = cli
-        .call(&["--lang", "en", "--context", "sued", "network", "check", "--config", &config])
+        .call(&["--lang", "en", "--context", "sued", "check", "network", "--config", &config])
         .expect(3);
     assert!(
         said.out.contains("nord") && said.out.contains(&nord.peer_port.to_string()),
@@ -226,19 +241,17 @@ fn commands_work_from_founding_to_node_replacement() {
     cli.call(&["--context", "one-at-sued", "get", "sites"]).expect(0);
     drop(at_sued);
     invite_while_own_site_is_down(&cli);
-    let said = cli.call(&[&replace[..], &["--accept-running-node"]].concat()).expect(8);
+    let said = cli.call(&[&replace[..], &["--accept=running-node"]].concat()).expect(8);
     let hash = said.out.split_whitespace().rfind(|word| word.len() == 64).unwrap().to_owned();
     let said = cli.call(&["--lang", "en", "--context", "one", "status"]);
     assert!(said.out.contains(&format!("verbund approve {}", &hash[..12])), "{}", said.out);
     assert!(said.out.contains("--pki-url"), "the missing --pki-url is reported: {}", said.out);
-    let said = cli.call(&["--lang", "en", "proposal", "show", &hash[..12]]).expect(0);
+    let said = cli.call(&["--lang", "en", "describe", "proposal", &hash[..12]]).expect(0);
     assert!(said.out.contains("0.2") && said.out.contains("1 of 2"), "{}", said.out);
-    let again =
-        cli.call(&["--context", "one", "proposal", "approve", &hash[..12], "--yes"]).expect(8);
+    let again = cli.call(&["--context", "one", "approve", &hash[..12], "--yes"]).expect(8);
     assert!(again.out.contains('1') && again.out.contains('2'), "{}", again.all());
-    let said = cli
-        .call(&["--lang", "en", "--context", "two", "proposal", "approve", &hash[..12], "--yes"])
-        .expect(0);
+    let said =
+        cli.call(&["--lang", "en", "--context", "two", "approve", &hash[..12], "--yes"]).expect(0);
     assert!(said.out.contains("0.2"), "the output names the replaced node: {}", said.out);
     let said = cli.call(&["--lang", "en", "--context", "one", "status"]).expect(4);
     assert!(
@@ -281,7 +294,7 @@ fn commands_work_from_founding_to_node_replacement() {
         "the root key stays in the old directory: {}",
         said.err
     );
-    assert!(cli.call(&["--context", "one", "list", "nodes"]).expect(0).out.contains("0.3"));
+    assert!(cli.call(&["--context", "one", "get", "nodes"]).expect(0).out.contains("0.3"));
     drop(at_nord);
 }
 
@@ -326,7 +339,7 @@ fn invite_while_own_site_is_down(cli: &UserCli) {
     // A script can reject the request with the printed hash.
     let hash = hash.unwrap_or_else(|| panic!("{}", said.all()));
     let refuse =
-        ["--context", "one", "site", "refuse", "west", "--hash", hash, "--reason", "test", "--yes"];
+        ["--context", "one", "reject", "site", "west", "--hash", hash, "--reason", "test", "--yes"];
     cli.call(&refuse).expect(0);
 }
 
@@ -420,10 +433,10 @@ fn reject_request(cli: &UserCli, site: &Site) {
     let mut joining = cli.spawn(&join, &cli.path("refused.log")).unwrap();
 
     let hash = request_of(cli, name);
-    cli.call(&["--context", "one", "site", "approve", name, "--hash", &hash, "--yes"]).expect(8);
+    cli.call(&["--context", "one", "approve", "site", name, "--hash", &hash, "--yes"]).expect(8);
 
     let reason = "Fingerabdruck passt nicht";
-    let refuse = ["--context", "two", "site", "refuse", name, "--hash", &hash, "--reason", reason];
+    let refuse = ["--context", "two", "reject", "site", name, "--hash", &hash, "--reason", reason];
     assert!(
         cli.call(&refuse).expect(2).err.contains("--yes"),
         "without a terminal, the command needs --yes"
@@ -438,7 +451,7 @@ fn reject_request(cli: &UserCli, site: &Site) {
     // Another `join` prints the reason again, and so does a late approval.
     assert!(cli.call(&join).expect(1).err.contains(reason));
     let approve =
-        ["--lang", "en", "--context", "one", "site", "approve", name, "--hash", &hash, "--yes"];
+        ["--lang", "en", "--context", "one", "approve", "site", name, "--hash", &hash, "--yes"];
     let said = cli.call(&approve).expect(1);
     assert!(said.err.contains(reason) && said.err.contains("verbund invite sued"), "{}", said.err);
 
@@ -446,5 +459,5 @@ fn reject_request(cli: &UserCli, site: &Site) {
         !cli.call(&["--context", "one", "status"]).out.contains(name),
         "a rejected request no longer waits"
     );
-    assert!(cli.call(&["--context", "one", "list", "admissions"]).expect(0).out.contains(reason));
+    assert!(cli.call(&["--context", "one", "get", "admissions"]).expect(0).out.contains(reason));
 }

@@ -246,7 +246,7 @@ fn warning_about_a_destroyed_cluster_can_be_ended() {
     run.says(delete, 1, &["nothing was deleted", confirm, "remove the cluster"]);
     run.says("cluster confirm-stopped fach --cluster nord-1 --epoch 0 --yes", 4, &[confirm]);
     run.says(&format!("{confirm} --yes"), 0, &[]);
-    run.says("cluster remove nord-1 --yes", 0, &[]);
+    run.says("delete cluster nord-1 --yes", 0, &[]);
 
     run.says(delete, 0, &[]);
     run.scene.until("status", |said| !said.all().contains("nord-1"));

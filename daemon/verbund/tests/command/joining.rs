@@ -48,13 +48,13 @@ fn approval_code_reveals_an_exchanged_key() {
     let of_bert =
         digits(&cli.call(&[&join[..], &["--key", &bert]].concat()).expect(8).err).unwrap();
     let approve = |code: &str| {
-        cli.call(&["--lang", "en", "--context", "one", "site", "approve", "nord", "--code", code])
+        cli.call(&["--lang", "en", "--context", "one", "approve", "site", "nord", "--code", code])
     };
     let said = approve(&of_bert).expect(1);
     assert!(said.err.contains("nothing was approved") && said.err.contains("BY"), "{}", said.err);
     assert!(approve("1234").expect(2).err.contains("16 digits"));
     let said = cli
-        .call(&["--lang", "en", "--context", "one", "site", "approve", "nord", "--yes"])
+        .call(&["--lang", "en", "--context", "one", "approve", "site", "nord", "--yes"])
         .expect(2);
     assert!(said.err.contains("--code"), "{}", said.err);
 

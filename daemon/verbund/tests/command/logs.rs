@@ -13,8 +13,17 @@ use crate::two_clusters::Page;
 /// Registers a cluster of sued and starts its agent. Returns the agent with the port of its
 /// metrics.
 fn cluster(cli: &UserCli, sued: &Site) -> (Process, u16) {
-    cli.call(&["--context", "bert", "role", "bind", "bert", "plattformbetreiber", "--org", "akdb"])
-        .expect(0);
+    cli.call(&[
+        "--context",
+        "bert",
+        "create",
+        "role",
+        "bert",
+        "plattformbetreiber",
+        "--org",
+        "akdb",
+    ])
+    .expect(0);
 
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: sued}\nspec:\n  land: DE-BY\n  facts: {coordinates: \
                  {latitude: 48.1, longitude: 11.5}, country: DE, operator: public, fallback: true}\n";
@@ -42,7 +51,8 @@ fn cluster(cli: &UserCli, sued: &Site) -> (Process, u16) {
 fn agent(cli: &UserCli) -> (Process, u16) {
     let metrics = port();
     let (folder, listen) = (cli.text("agent"), format!("127.0.0.1:{metrics}"));
-    let run = ["agent", "run", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
+    let run =
+        ["cluster", "agent", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
     (cli.spawn(&run, &cli.path("agent.log")).unwrap(), metrics)
 }
 
@@ -86,8 +96,8 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
     cli.call(&[
         "--context",
         "anna",
+        "create",
         "role",
-        "bind",
         "anna",
         "softwarebetreiber",
         "--org",
@@ -100,8 +110,8 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
         cli.call(&[
             "--context",
             "anna",
-            "user",
             "create",
+            "user",
             user,
             "--org",
             "dataport",
@@ -111,7 +121,7 @@ fn create_users(cli: &UserCli, nord: &Site, sued: &Site) {
         .expect(0);
         nord.add_context(cli, user, user).unwrap();
     }
-    cli.call(&["--context", "anna", "role", "bind", "clara", "auditor", "--org", "dataport"])
+    cli.call(&["--context", "anna", "create", "role", "clara", "auditor", "--org", "dataport"])
         .expect(0);
 
     nord.add_context(cli, "bert-at-nord", "bert").unwrap();
@@ -158,7 +168,8 @@ fn logs_and_events_are_readable_at_other_sites() {
     let said = cli.call(&["--context", "anna", "logs", "register", "--since", "1h"]).expect(0);
     assert!(said.out.contains(LINE), "{}", said.all());
     cli.call(&["--context", "anna", "logs", "register", "--cluster", "west-1"]).expect(1);
-    let said = cli.call(&["--lang", "en", "--context", "anna", "events", "register"]).expect(0);
+    let said =
+        cli.call(&["--lang", "en", "--context", "anna", "get", "events", "register"]).expect(0);
     assert!(said.out.contains("Started") && said.out.contains("Pod/web-1"), "{}", said.all());
 
     // A watch prints the current state first, and ends here because the workload is not moving.
@@ -246,12 +257,14 @@ fn check_permissions(cli: &UserCli) {
     }
 
     // Auditors may read the cluster's events, but not the logs of the customer's containers.
-    cli.call(&["--context", "clara", "events", "register"]).expect(0);
+    cli.call(&["--context", "clara", "get", "events", "register"]).expect(0);
     let said = cli.call(&["--lang", "de", "--context", "clara", "logs", "register"]).expect(1);
     let words = "Rolle softwarebetreiber in der Organisation dataport oder ein Benutzer mit der Rolle plattformbetreiber für den Standort sued";
     assert!(said.out.is_empty() && said.err.contains(words), "{}", said.all());
-    for noun in ["logs", "events"] {
-        let said = cli.call(&["--lang", "en", "--context", "dora", noun, "register"]).expect(1);
+    for command in [&["logs"][..], &["get", "events"]] {
+        let said = cli
+            .call(&[&["--lang", "en", "--context", "dora"], command, &["register"]].concat())
+            .expect(1);
         assert!(said.out.is_empty() && said.err.contains("user dataport.dora"), "{}", said.all());
     }
 
@@ -268,7 +281,7 @@ fn check_following(cli: &UserCli) {
     let followed = cli.path("followed");
     let running = cli.spawn(&["--context", "anna", "logs", "register", "-f"], &followed).unwrap();
     let watched = cli
-        .spawn(&["--context", "anna", "events", "register", "-w"], &cli.path("watched"))
+        .spawn(&["--context", "anna", "get", "events", "register", "-w"], &cli.path("watched"))
         .unwrap();
 
     let first = format!("sued-1 web-1/simulated: {LINE}\n");

@@ -22,8 +22,8 @@ impl Scene {
         self.cli.call(&[
             "--lang",
             "en",
-            "workload",
-            "render",
+            "plan",
+            "--render",
             "-f",
             &self.cli.text("amt.yaml"),
             "-o",
@@ -134,7 +134,7 @@ fn invalid_manifests_are_rejected_by_object_and_field() {
     scene.refused(&large, &["the workload has 9000 KiB; the limit is 8192. Split it"]);
 
     // The same in German.
-    let german = ["--lang", "de", "workload", "render", "-f", &scene.cli.text("amt.yaml")];
+    let german = ["--lang", "de", "plan", "--render", "-f", &scene.cli.text("amt.yaml")];
     assert!(
         scene
             .cli
@@ -186,8 +186,8 @@ fn charts_render_for_a_current_kubernetes_version() {
     // By itself, this helm renders for a very old Kubernetes release, because `go install` built
     // it.
     let mut command = scene.cli.bare_command(&[
-        "workload",
-        "render",
+        "plan",
+        "--render",
         "-f",
         &scene.cli.text("amt.yaml"),
         "-o",

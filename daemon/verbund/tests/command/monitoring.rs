@@ -102,7 +102,8 @@ fn alerts_dashboard_and_manual_use_existing_metrics() {
         ["--context", "anna", "cluster", "add", "nord-1", "--site", "nord", "--agent-dir", &folder];
     cli.call(&[&add[..], &["--agents", &agents]].concat()).expect(0);
     let listen = format!("127.0.0.1:{of_agent}");
-    let run = ["agent", "run", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
+    let run =
+        ["cluster", "agent", "--data-dir", &folder, "--simulated", "--metrics-listen", &listen];
     let _agent = cli.spawn(&run, &cli.path("agent.log")).unwrap();
     let works = || {
         std::net::TcpStream::connect(&listen).is_ok()

@@ -13,7 +13,7 @@ fn node_returns_after_moving_to_another_machine() {
     let cli = UserCli::temporary().unwrap();
     let (nord, mut sued) = (site_with_pki(&cli, "nord"), site_with_pki(&cli, "sued"));
     let (_at_nord, at_sued) = (found(&cli, &nord), join(&cli, &sued, "DE-BY"));
-    let nodes = cli.call(&["--context", "anna", "-o", "json", "list", "nodes"]).expect(0).json();
+    let nodes = cli.call(&["--context", "anna", "-o", "json", "get", "nodes"]).expect(0).json();
     let of_sued = nodes["items"]
         .as_array()
         .unwrap()
@@ -41,7 +41,7 @@ fn node_returns_after_moving_to_another_machine() {
     // there.
     let (peers, api) = (sued.peer_address(), format!("api=127.0.0.1:{}", sued.admin_port));
     let update =
-        ["--context", "sued", "node", "update", &node, "--address", &peers, "--address", &api];
+        ["--context", "sued", "update", "node", &node, "--address", &peers, "--address", &api];
     cli.until(&update, |said| said.code == 0);
     let is_back = |said: &Said| {
         let status: serde_json::Value = serde_json::from_str(&said.out).unwrap_or_default();

@@ -43,8 +43,7 @@ fn two_of_three(cli: &UserCli, nord: &Site) {
         "c1" => cli.call(&["keys", "show", &cli.text("c1")]).expect(0).out.trim().to_owned(),
         new => cli.new_key("coordinator", new).unwrap(),
     });
-    let mut set =
-        vec!["--context", "one", "proposal", "set-coordinators", "--threshold", "2", "--yes"];
+    let mut set = vec!["--context", "one", "coordinator", "set", "--threshold", "2", "--yes"];
     set.extend(all.iter().flat_map(|key| ["--coordinator", key]));
     cli.call(&set).expect(0);
     nord.add_context(cli, "two", "c2").unwrap();
@@ -85,7 +84,7 @@ fn writes_continue_while_a_root_is_replaced() {
         "en",
         "--context",
         "one",
-        "site",
+        "federation",
         "replace-root",
         &asked,
         "--yes",
@@ -95,7 +94,7 @@ fn writes_continue_while_a_root_is_replaced() {
     let said = cli.call(&[&propose[..], &[&new_pin, "-o", "json"]].concat()).expect(8);
     let proposal = said.json()["waiting"]["subject"].as_str().unwrap().to_owned();
     assert_eq!(spec(&cli, "sued")["spec"]["anchors"].as_array().unwrap().len(), 1);
-    cli.call(&["--context", "two", "proposal", "approve", &proposal, "--yes"]).expect(0);
+    cli.call(&["--context", "two", "approve", &proposal, "--yes"]).expect(0);
     assert_eq!(spec(&cli, "sued")["spec"]["anchors"].as_array().unwrap().len(), 2);
     until_true("not every node trusted the new root", || {
         keys(&cli, &["root", "status", "-o", "json"]).expect(0).json()["awaitedNodes"]
@@ -160,9 +159,8 @@ fn writes_continue_while_a_root_is_replaced() {
     until_true("the certificate of the new root did not replace the old one", || {
         !here.join("root-new.pem").exists()
     });
-    let shown_pin =
-        cli.call(&["--context", "sued", "site", "show", "nord", "-o", "json"]).expect(0).json();
-    assert_eq!(shown_pin["fingerprints"][0]["sha256"], new_pin.as_str());
+    let shown = cli.call(&["--context", "sued", "describe", "site", "nord"]).expect(0);
+    assert!(shown.out.contains(new_pin.as_str()), "{}", shown.all());
     drop(at_nord);
     let _again = nord.serve(&cli).unwrap();
     cli.until(&["--context", "anna", "get", "sites"], |said| said.code == 0);

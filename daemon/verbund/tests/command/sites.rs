@@ -139,7 +139,7 @@ pub fn admit(
     let hash = request_of(cli, name);
     for (at, &context) in coordinators.iter().enumerate() {
         let code = if at + 1 < coordinators.len() { 8 } else { 0 };
-        cli.call(&["--context", context, "site", "approve", name, "--hash", &hash, "--yes"])
+        cli.call(&["--context", context, "approve", "site", name, "--hash", &hash, "--yes"])
             .expect(code);
     }
     assert_eq!(joining.wait(WAIT_TIMEOUT).unwrap().code(), Some(0), "{}", joining.log_tail());
@@ -155,19 +155,19 @@ pub fn request_of(cli: &UserCli, site: &str) -> String {
         let found = all["items"].as_array()?.iter().find(waits)?;
         Some(found["metadata"]["name"].as_str()?.to_owned())
     };
-    let list = ["--context", "one", "list", "admissions", "-o", "json"];
+    let list = ["--context", "one", "get", "admissions", "-o", "json"];
     hash_in(&cli.until(&list, |said| hash_in(said).is_some())).unwrap()
 }
 
 /// Creates an organisation that operates sites, and the key file of its administrator.
 pub fn create_organisation(cli: &UserCli, name: &str, display_name: &str, administrator: &str) {
     let key = cli.new_key("user", administrator).unwrap();
-    let create = ["--context", "one", "org", "create", name, "--display-name", display_name];
+    let create = ["--context", "one", "create", "org", name, "--display-name", display_name];
     let user = ["--administrator", administrator, "--administrator-key", &key];
     cli.call(&[&create[..], &["--role", "plattformbetreiber"], &user[..]].concat()).expect(0);
 }
 
 fn bind_operator(cli: &UserCli, context: &str, user: &str, organisation: &str) {
-    let bind = ["role", "bind", user, "plattformbetreiber", "--org", organisation];
+    let bind = ["create", "role", user, "plattformbetreiber", "--org", organisation];
     cli.call(&[&["--context", context][..], &bind[..]].concat()).expect(0);
 }

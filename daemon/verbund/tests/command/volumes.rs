@@ -1,7 +1,6 @@
 //! Volumes do not move with a workload. A move needs consent to empty volumes, and the old data
 //! stays until the owner of the workload deletes it.
 
-use serde_json::Value;
 use verbund_kit::{Process, Said, Site, UserCli};
 
 use crate::sites::new_site;
@@ -18,7 +17,7 @@ pub fn federation(cli: &UserCli) -> (Site, Process) {
     nord.add_context(cli, "anna", "anna").unwrap();
     cli.until(&["status"], |said| matches!(said.code, 0 | 4));
     for role in ["plattformbetreiber", "softwarebetreiber"] {
-        cli.call(&["role", "bind", "anna", role, "--org", "dataport"]).expect(0);
+        cli.call(&["create", "role", "anna", role, "--org", "dataport"]).expect(0);
     }
 
     let facts = "apiVersion: verbund.de/v1\nkind: Site\nmetadata: {name: nord}\nspec:\n  facts: {coordinates: \
@@ -42,7 +41,7 @@ pub fn cluster(cli: &UserCli, site: &Site, name: &str) -> Process {
         &agents,
     ])
     .expect(0);
-    let run = ["agent", "run", "--data-dir", &folder, "--simulated"];
+    let run = ["cluster", "agent", "--data-dir", &folder, "--simulated"];
     cli.spawn(&run, &cli.path(&format!("{name}.log"))).unwrap()
 }
 
@@ -64,11 +63,11 @@ fn document(cli: &UserCli) -> String {
     cli.text("register.yaml")
 }
 
-/// Returns the workload's data on a cluster, as the agent reports it.
-fn data_at(cli: &UserCli, cluster: &str) -> Value {
-    let shown = cli.call(&["-o", "json", "workload", "show", "register"]).expect(0).json();
-    let all = shown["data"].as_array().unwrap_or_else(|| panic!("{shown}")).clone();
-    all.into_iter().find(|copy| copy["cluster"] == cluster).unwrap_or_else(|| panic!("{shown}"))
+/// Returns the row about the workload's claim on a cluster, as the agent reports it.
+fn claim_at(cli: &UserCli, cluster: &str) -> Option<String> {
+    let shown = cli.call(&["--lang", "en", "describe", "workload", "register"]).expect(0).out;
+    let mut rows = shown.lines().filter(|row| row.contains("  PersistentVolumeClaim data  "));
+    rows.find(|row| row.starts_with(cluster)).map(str::to_owned)
 }
 
 #[test]
@@ -79,7 +78,7 @@ fn moving_to_empty_volumes_needs_consent() {
     let _agents = [cluster(&cli, &nord, "nord-1"), cluster(&cli, &nord, "nord-2")];
     let file = document(&cli);
     let ready = |said: &Said| said.out.matches("\"measured\"").count() == 2;
-    cli.until(&["-o", "json", "list", "clusters"], ready);
+    cli.until(&["-o", "json", "get", "clusters"], ready);
     for command in ["plan", "apply"] {
         let said = cli.call(&["--lang", "en", command, "-f", &file]);
         assert!(
@@ -97,39 +96,30 @@ fn moving_to_empty_volumes_needs_consent() {
     let home = placed["status"]["copies"][0]["cluster"].as_str().unwrap().to_owned();
     let other = if home == "nord-1" { "nord-2" } else { "nord-1" };
     let stays = "not copied to other sites";
-    for command in [&["status"][..], &["why", "register"], &["workload", "show", "register"]] {
+    for command in [&["status"][..], &["why", "register"], &["describe", "workload", "register"]] {
         let said = cli.call(&[&["--lang", "en"], command].concat());
         assert!(said.out.contains(stays), "{command:?}: {}", said.all());
     }
 
-    let relocate = ["--lang", "en", "relocate", "register", "--to", other, "--yes"];
+    let relocate = ["--lang", "en", "move", "register", "--to", other, "--yes"];
     let said = cli.call(&relocate).expect(2);
     assert!(
         said.err.contains("--accept empty-volumes")
             && said.err.contains(&format!("On {other} the volumes start empty"))
     );
     assert!(!said.err.contains("No data is lost"), "{}", said.all());
-    cli.call(&[&relocate[..], &["--start-empty"]].concat()).expect(0);
+    cli.call(&[&relocate[..], &["--accept=empty-volumes"]].concat()).expect(0);
 
-    let left = data_at(&cli, &home);
-    assert_eq!(
-        (&left["role"], &left["found"][0]["objects"][0]["name"]),
-        (&Value::Null, &"data".into()),
-        "{left}"
-    );
-    assert_eq!(data_at(&cli, other)["role"], "active");
+    let (left, active) = (claim_at(&cli, &home).unwrap(), claim_at(&cli, other).unwrap());
+    assert!(!left.contains("active") && active.contains("active"), "{left}\n{active}");
     let said = cli
-        .call(&["--lang", "en", "workload", "clear", "register", "--cluster", other, "--yes"])
+        .call(&["--lang", "en", "delete", "data", "register", "--cluster", other, "--yes"])
         .expect(1);
     assert!(said.err.contains("has a copy on"), "{}", said.all());
-    cli.call(&["workload", "clear", "register", "--cluster", &home]).expect(2);
-    assert_ne!(
-        data_at(&cli, &home)["found"],
-        Value::Array(Vec::new()),
-        "without consent, the data stays"
-    );
-    cli.call(&["workload", "clear", "register", "--cluster", &home, "--yes"]).expect(0);
-    assert_eq!(data_at(&cli, &home)["found"], Value::Array(Vec::new()));
+    cli.call(&["delete", "data", "register", "--cluster", &home]).expect(2);
+    assert!(claim_at(&cli, &home).is_some(), "without consent, the data stays");
+    cli.call(&["delete", "data", "register", "--cluster", &home, "--yes"]).expect(0);
+    assert_eq!(claim_at(&cli, &home), None);
     let log = std::fs::read_to_string(cli.path("nord/log")).unwrap();
     assert!(
         log.contains("requested removal") && log.contains("user dataport.anna"),

@@ -30,7 +30,7 @@ impl Writers {
                 while !stop.load(Ordering::Relaxed) {
                     let land = lands.next().unwrap();
                     let said =
-                        cli.call(&["--context", context, "site", "update", site, "--land", land]);
+                        cli.call(&["--context", context, "update", "site", site, "--land", land]);
                     if said.code == 0 {
                         written.fetch_add(1, Ordering::Relaxed);
                     } else {

@@ -164,8 +164,8 @@ impl Scene {
         let bind = [
             "--context",
             self.name(),
+            "create",
             "role",
-            "bind",
             "admin",
             "softwarebetreiber",
             "--org",

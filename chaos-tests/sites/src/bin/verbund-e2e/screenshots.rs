@@ -446,13 +446,10 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     ];
     camera.take(&second, "waiting-", &theirs).await?;
 
-    federation.cli.run_to(
-        &["--context", "coordinator-2", "proposal", "approve", &signed, "--yes"],
-        &[0, 4],
-    )?;
+    federation.cli.run_to(&["--context", "coordinator-2", "approve", &signed, "--yes"], &[0, 4])?;
     let task = [
+        "create",
         "task",
-        "set",
         "bsi",
         "--summary",
         "Das BSI benachrichtigen",
@@ -494,7 +491,7 @@ fn furnish(federation: &Federation) -> Result<()> {
 
     let reason = "Das zweite Rechenzentrum im Norden ist noch im Bau.";
     let exception =
-        ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];
+        ["create", "exception", "nah", "--workload", "melderegister", "--reason", reason];
     cli.run(&[&["--context", "s1"][..], &exception].concat()).map(drop)
 }
 

@@ -74,7 +74,7 @@ pub async fn run(options: &Options) -> Result<()> {
         set_timings(&federation, &PATIENT)?;
     }
 
-    old.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])?;
+    old.run(&["--context", "s1", "create", "role", "admin", "softwarebetreiber", "--org", "o1"])?;
     let author = federation.new_provider("load")?;
     let before = placements(&federation, &operator).await?;
     let traffic =
@@ -178,7 +178,7 @@ impl Rollout<'_> {
         let late = Workload::new(&format!("late-{}", self.steps), Mode::Parallel { copies: 1 })?;
         self.operator.apply(self.federation, site, &[late]).await?;
 
-        self.old.run(&["--context", &self.federation.sites[site].name, "list", "workloads"])?;
+        self.old.run(&["--context", &self.federation.sites[site].name, "get", "workloads"])?;
         use_old_client_and_agent(self.federation, self.old, &format!("mixed-{}", self.steps)).await
     }
 }
@@ -234,10 +234,10 @@ fn announce_absence(federation: &Federation) -> Result<()> {
         .map(drop)
 }
 
-/// Returns the output of `upgrade plan`, which must end with one of `codes`. Exit code 5 means that
-/// a node knows a newer log format.
+/// Returns the output of `federation upgrade --dry-run`, which must end with one of `codes`.
+/// Exit code 5 means that a node knows a newer log format.
 fn plan(federation: &Federation, codes: &[i32]) -> Result<Value> {
-    let arguments = ["--context", COORDINATOR, "upgrade", "plan", "-o", "json"];
+    let arguments = ["--context", COORDINATOR, "federation", "upgrade", "--dry-run", "-o", "json"];
     Ok(serde_json::from_str(&federation.cli.run_to(&arguments, codes)?)?)
 }
 
@@ -348,7 +348,7 @@ async fn wait_for_claim(federation: &Federation, code: i32) -> Result<()> {
 }
 
 fn set_timings(federation: &Federation, timings: &[&str]) -> Result<()> {
-    let set = ["--context", COORDINATOR, "timings", "set", "--yes"];
+    let set = ["--context", COORDINATOR, "federation", "set-timings", "--yes"];
     federation.cli.run(&[&set, timings].concat()).map(drop)
 }
 

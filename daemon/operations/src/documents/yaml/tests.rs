@@ -170,7 +170,7 @@ fn catalogue_values_match_earlier_releases() {
     }
 }
 
-/// `policy set` reads a document without an `apiVersion`.
+/// `federation set-policy` reads a document without an `apiVersion`.
 #[test]
 fn unquoted_policy_values_keep_their_types() {
     let policy = one("satz: 12.50\naktiv: yes\nbudget: 1e3\nplz: 01067\ntelefon: +4943112345\n");

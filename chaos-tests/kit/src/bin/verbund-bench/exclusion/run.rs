@@ -178,7 +178,7 @@ async fn readers(federation: &Federation, out: usize) -> Result<Vec<Arc<LiveIden
     let second = Author::new(federation.id)?;
     let (context, organisation) =
         (federation.sites[out].name.as_str(), federation.sites[out].organisation.as_str());
-    let create = ["--context", context, "user", "create", "second", "--org", organisation];
+    let create = ["--context", context, "create", "user", "second", "--org", organisation];
     federation.cli.run(&[&create[..], &["--key", &second.public_key().to_string()]].concat())?;
     let second = verbund_kit::api::log_in(federation.sites[out].endpoint()?, &second).await?;
     Ok(vec![first, second])
