@@ -18,6 +18,7 @@ use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme,
 };
 use verbund_keys::Certificate;
+use verbund_model::FileText;
 use verbund_texts::t;
 
 use super::values::Syslog;
@@ -173,13 +174,15 @@ fn provider() -> CryptoProvider {
     }
 }
 
-fn read(path: &Path) -> Result<Vec<u8>, Fault> {
-    std::fs::read(path).map_err(|error| Fault::Unreadable(path.to_owned(), error))
+/// Reads a PEM file. The text around its blocks may be in any encoding.
+fn read(path: &Path) -> Result<String, Fault> {
+    let bytes = std::fs::read(path).map_err(|error| Fault::Unreadable(path.to_owned(), error))?;
+    Ok(FileText::decode(&bytes).lossy().into_owned())
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Fault> {
-    let bytes = read(path)?;
-    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&bytes).collect();
+    let pem = read(path)?;
+    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
     match all {
         Ok(all) if all.is_empty() => Err(Fault::NoCertificate(path.to_owned())),
         Ok(all) => Ok(all),
@@ -188,13 +191,12 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Fault> {
 }
 
 fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, Fault> {
-    let bytes = read(path)?;
-    let holds = |text: &str| bytes.windows(text.len()).any(|window| window == text.as_bytes());
+    let pem = read(path)?;
     // The two forms are PKCS #8, and the older format of openssl.
-    if holds("BEGIN ENCRYPTED PRIVATE KEY") || holds("Proc-Type: 4,ENCRYPTED") {
+    if pem.contains("BEGIN ENCRYPTED PRIVATE KEY") || pem.contains("Proc-Type: 4,ENCRYPTED") {
         return Err(Fault::EncryptedKey(path.to_owned()));
     }
-    PrivateKeyDer::from_pem_slice(&bytes).map_err(|_| Fault::NoKey(path.to_owned()))
+    PrivateKeyDer::from_pem_slice(pem.as_bytes()).map_err(|_| Fault::NoKey(path.to_owned()))
 }
 
 /// Accepts a collector whose certificate comes from a trusted CA, or is itself in the file. Manuals

@@ -6,6 +6,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
 use verbund_keys::files;
+use verbund_model::FileText;
 use verbund_texts::t;
 
 /// Creates a directory (mode 0700) and its parents.
@@ -63,17 +64,22 @@ pub fn read_text(path: &Path, limit: u64) -> io::Result<Option<String>> {
             "it has {length} bytes; at most {limit} are allowed"
         )));
     }
-    fs::read_to_string(path).map(Some)
+    text(&fs::read(path)?).map(Some)
 }
 
 /// Reads the text that a command-line argument names: a file, or standard input for `-`. Fails if
 /// it has more than `limit` bytes.
 pub fn read_argument(path: &Path, limit: u64) -> io::Result<String> {
-    String::from_utf8(read_bytes(path, limit)?).map_err(|_| io::Error::other(t!("file-encoding")))
+    text(&read_bytes(path, limit)?)
 }
 
-/// Reads a file that may contain text or binary data, such as a certificate. Converts UTF-16 to
-/// UTF-8.
+/// Returns the text of a file. Fails if it has invalid bytes.
+pub fn text(bytes: &[u8]) -> io::Result<String> {
+    let text = FileText::decode(bytes).strict().map(String::from);
+    text.ok_or_else(|| io::Error::other(t!("file-encoding")))
+}
+
+/// Like [`read_argument`], but returns the bytes as they are.
 pub fn read_bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     use io::Read as _;
     let mut bytes = Vec::new();
@@ -86,26 +92,7 @@ pub fn read_bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     if bytes.len() as u64 > limit {
         return Err(io::Error::other(format!("it has more than {limit} bytes")));
     }
-    match bytes.get(..2) {
-        Some([0xff, 0xfe] | [0xfe, 0xff]) => decoded(bytes)
-            .map(String::into_bytes)
-            .ok_or_else(|| io::Error::other(t!("file-encoding"))),
-        _ => Ok(bytes),
-    }
-}
-
-/// Decodes UTF-8, or UTF-16 with a byte order mark, which some Windows programs write.
-pub fn decoded(bytes: Vec<u8>) -> Option<String> {
-    let units = |of: fn([u8; 2]) -> u16| {
-        let (pairs, rest) = bytes[2..].as_chunks::<2>();
-        let units: Vec<u16> = pairs.iter().copied().map(of).collect();
-        String::from_utf16(&units).ok().filter(|_| rest.is_empty())
-    };
-    match bytes.get(..2) {
-        Some([0xff, 0xfe]) => units(u16::from_le_bytes),
-        Some([0xfe, 0xff]) => units(u16::from_be_bytes),
-        _ => String::from_utf8(bytes).ok(),
-    }
+    Ok(bytes)
 }
 
 #[cfg(test)]
@@ -115,22 +102,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn utf_16_files_are_read() {
+    fn files_are_decoded_or_refused() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("f");
-        let little: Vec<u8> = "\u{feff}grün".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let big: Vec<u8> = "\u{feff}grün".encode_utf16().flat_map(u16::to_be_bytes).collect();
-        for bytes in [little.clone(), big, "grün".into()] {
-            std::fs::write(&path, bytes).unwrap();
-            assert_eq!(read_argument(&path, 100).unwrap(), "grün");
-        }
-        for wrong in [&little[..3], &[0xff, 0xfe, 0x00, 0xd8], b"gr\xfcn"] {
-            std::fs::write(&path, wrong).unwrap();
-            assert!(
-                read_argument(&path, 100).unwrap_err().to_string().contains("UTF-8"),
-                "{wrong:?}"
-            );
-        }
+
+        std::fs::write(&path, b"\xff\xfeg\0r\0\xfc\0n\0").unwrap();
+        assert_eq!(read_argument(&path, 100).unwrap(), "grün");
+        assert_eq!(read_text(&path, 100).unwrap().unwrap(), "grün");
+
+        std::fs::write(&path, b"gr\xfcn").unwrap();
+        assert!(read_argument(&path, 100).unwrap_err().to_string().contains("UTF-8"));
     }
 
     #[test]

@@ -104,9 +104,9 @@ fn read_file(path: &Path, settings: &mut Settings, errors: &mut Vec<ConfigError>
             remedy,
         });
     };
-    match std::fs::read(path).map(crate::files::decoded) {
-        Ok(Some(text)) => file::read(path, &text, settings, errors),
-        Ok(None) => wrong(t!("file-encoding"), t!("config-encoding-remedy")),
+    match std::fs::read(path).map(|bytes| files::text(&bytes)) {
+        Ok(Ok(text)) => file::read(path, &text, settings, errors),
+        Ok(Err(error)) => wrong(error.to_string(), t!("config-encoding-remedy")),
         Err(error) => wrong(verbund_errors::chain(&error), t!("config-unreadable-remedy")),
     }
 }

@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 
 use verbund_keys::FileError;
 use verbund_model::DnsName;
+use verbund_model::FileText;
 use verbund_texts::t;
 use zeroize::Zeroizing;
 
@@ -119,7 +120,7 @@ pub fn read_update_keys(paths: &[PathBuf]) -> Result<Vec<UpdateKey>, UpdateKeyEr
         let error = |fault| UpdateKeyError { path: path.clone(), fault };
         let bytes = read_private(path).map_err(|source| error(Fault::File(source)))?;
         // Comments may be in any encoding.
-        let text = Zeroizing::new(String::from_utf8_lossy(&bytes).into_owned());
+        let text = Zeroizing::new(FileText::decode(&bytes).lossy().into_owned());
         for key in parse(&text).map_err(error)? {
             if all.iter().any(|other| other.name == key.name) {
                 return Err(error(Fault::Twice(key.name)));
@@ -147,7 +148,6 @@ fn read_private(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
 }
 
 fn parse(text: &str) -> Result<Vec<UpdateKey>, Fault> {
-    let text = text.trim_start_matches('\u{feff}');
     match knot::lines(text).next().map_or("", |(_, first)| first) {
         "key:" => knot::parse_section(text),
         first if first.starts_with("hmac-") => knot::lines(text).map(knot::parse_line).collect(),

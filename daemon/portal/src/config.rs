@@ -272,7 +272,6 @@ impl PortalConfig {
     }
 }
 
-/// Reads a file without its byte order mark.
 pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
-    Ok(verbund_client::read_argument(path, MAX_FILE)?.trim_start_matches('\u{feff}').to_owned())
+    verbund_client::read_argument(path, MAX_FILE)
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use data_encoding::BASE64;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use verbund_model::FileText;
 
 use crate::address::Address;
 
@@ -44,12 +45,16 @@ impl ProxyAuth {
     pub(crate) fn read(&self) -> Result<String, ProxyError> {
         let error = |source| ProxyError::Secret { file: self.file.display().to_string(), source };
         let file = std::fs::File::open(&self.file).map_err(error)?;
-        let secret =
-            io::read_to_string(io::Read::take(file, MAX_SECRET as u64 + 1)).map_err(error)?;
+        let mut bytes = Vec::new();
+        io::copy(&mut io::Read::take(file, MAX_SECRET as u64 + 1), &mut bytes).map_err(error)?;
+        let secret = FileText::decode(&bytes).strict().filter(|_| bytes.len() <= MAX_SECRET);
+        let secret = secret.unwrap_or_default();
 
         let line = secret.trim_end_matches(['\r', '\n']);
-        if line.len() > MAX_SECRET || !line.contains(':') || line.contains(['\r', '\n']) {
-            return Err(error(io::Error::other("the file must contain name:password in one line")));
+        if !line.contains(':') || line.contains(['\r', '\n']) {
+            return Err(error(io::Error::other(
+                "the file must contain name:password in one line of UTF-8",
+            )));
         }
         Ok(line.to_owned())
     }

@@ -12,6 +12,7 @@ pub mod catalogue;
 pub mod command;
 pub mod crypto;
 pub mod document;
+mod file_text;
 pub mod id;
 pub mod instant;
 pub mod key;
@@ -27,6 +28,7 @@ mod written;
 
 pub use command::Command;
 pub use document::Document;
+pub use file_text::FileText;
 pub use id::{
     CatalogueName, ClusterName, DnsName, EvidenceName, ExceptionName, FederationId, FindingName,
     Hash, HostName, KeyId, NodeId, OrgName, PlanName, PolicyName, SecretName, SiteName,

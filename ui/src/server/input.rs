@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
+use verbund_model::FileText;
 use verbund_model::Hash;
 use verbund_model::local::Date;
 use verbund_operations::documents::moment::in_iso_order;
@@ -142,6 +143,18 @@ impl Input {
         self.first(name)?.file.clone()
     }
 
+    /// Fails if the text of a field is not the whole file that was uploaded there.
+    pub fn check_text(&self, name: &'static str) -> Result<(), Failure> {
+        let problem = match self.file(name) {
+            Some(file) if file.len() > MAX_TEXT => {
+                t!("page-form-large", most = verbund_api::size(MAX_TEXT as u64))
+            }
+            Some(file) if FileText::decode(&file).strict().is_none() => t!("file-encoding"),
+            _ => return Ok(()),
+        };
+        Err(self.blame(name, Failure::usage(problem)))
+    }
+
     /// Returns true if a checkbox was ticked.
     pub fn has(&self, name: &str) -> bool {
         self.get(name) == "yes"
@@ -181,7 +194,7 @@ pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
         let is_file = part.file_name().is_some_and(|name| !name.is_empty());
         let bytes = part.bytes().await?;
         let text = if bytes.len() <= MAX_TEXT {
-            String::from_utf8_lossy(&bytes).into_owned()
+            FileText::decode(&bytes).lossy().into_owned()
         } else {
             String::new()
         };

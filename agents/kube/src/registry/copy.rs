@@ -13,6 +13,7 @@ use serde_json::Value;
 use tokio::sync::Semaphore;
 use verbund_agent_core::registry::Reference;
 use verbund_agent_core::registry::login::{self, Login};
+use verbund_model::FileText;
 use verbund_tls::Proxy;
 
 use super::repository::{Document, Repository, set};
@@ -85,7 +86,8 @@ impl SiteRegistry {
             why: why.to_string(),
         };
         let file = tokio::fs::read(path).await.map_err(|why| wrong(&why))?;
-        let file: Value = serde_json::from_slice(&file).map_err(|why| wrong(&why))?;
+        let text = FileText::decode(&file).strict().ok_or_else(|| wrong(&"it is not UTF-8"))?;
+        let file: Value = serde_json::from_str(&text).map_err(|why| wrong(&why))?;
         let found = login::matching(
             &login::of_places(&file["auths"]),
             &format!("{}/{}", self.host, self.path),

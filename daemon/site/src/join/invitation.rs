@@ -26,9 +26,9 @@ pub fn read_token(
     };
 
     let text = if argument == "-" {
-        let mut text = String::new();
-        stdin.take(MAX_TOKEN).read_to_string(&mut text).map_err(unreadable)?;
-        text
+        let mut bytes = Vec::new();
+        stdin.take(MAX_TOKEN).read_to_end(&mut bytes).map_err(unreadable)?;
+        files::text(&bytes).map_err(unreadable)?
     } else if argument.starts_with(PASTED) {
         tell(&format!("{}: {}", t!("warning-prefix"), t!("join-argument")));
         argument.to_owned()

@@ -1,5 +1,6 @@
 //! Reads certificate files in the formats that certification authorities use.
 
+use verbund_model::FileText;
 use x509_parser::asn1_rs::{Any, Class, Oid, oid};
 use x509_parser::prelude::FromDer as _;
 
@@ -16,11 +17,11 @@ impl Certificate {
         if file.first() == Some(&SEQUENCE) {
             return Self::all_from_der(file);
         }
-        let no_text = |_| CertificateError::Pem {
+        let no_text = || CertificateError::Pem {
             wanted: "certificates",
             reason: "the file is neither text nor DER".to_owned(),
         };
-        Self::all_from_pem(std::str::from_utf8(file).map_err(no_text)?)
+        Self::all_from_pem(&FileText::decode(file).strict().ok_or_else(no_text)?)
     }
 
     /// Returns one certificate, or all of a PKCS#7 file.

@@ -180,11 +180,18 @@ pub async fn look(ui: &WebUi, form: &Input) -> Page {
     let is_manifest = |one: &Value| {
         one["apiVersion"].as_str().is_some_and(|version| !version.starts_with("verbund.de/"))
     };
-    if apply::parse("", text).is_ok_and(|all| !all.is_empty() && all.iter().all(is_manifest)) {
+    let is_text = form.check_text("file");
+    if is_text.is_ok()
+        && apply::parse("", text).is_ok_and(|all| !all.is_empty() && all.iter().all(is_manifest))
+    {
         return new_workload::form(ui, &Input::default(), text);
     }
     // Keeps the text, so that the user can correct it.
-    preview(ui, text).await.unwrap_or_else(|failure| {
+    let shown = async {
+        is_text?;
+        preview(ui, text).await
+    };
+    shown.await.unwrap_or_else(|failure| {
         let (lead, sections) = (failed(&failure), vec![editor(text.to_owned())]);
         Page { title: t!("page-apply"), lead, sections, ..Page::default() }
     })

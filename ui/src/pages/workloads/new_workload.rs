@@ -179,7 +179,10 @@ pub async fn look(ui: &WebUi, input: &Input) -> Page {
     let manifests = Some(input.get("file"))
         .filter(|text| !text.is_empty())
         .unwrap_or_else(|| input.whole("manifests"));
-    let shown = async { editor::preview(ui, &yaml::text(&document(ui, input, manifests)?)?).await };
+    let shown = async {
+        input.check_text("file")?;
+        editor::preview(ui, &yaml::text(&document(ui, input, manifests)?)?).await
+    };
     shown.await.unwrap_or_else(|failure| with_failure(form(ui, input, manifests), input, &failure))
 }
 

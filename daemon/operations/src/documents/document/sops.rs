@@ -33,17 +33,16 @@ impl Sops {
             return Ok(text);
         };
 
-        let bare = text.trim_start_matches('\u{feff}');
         // SOPS encrypts a file with an unknown extension as one value.
         let is_whole =
             first["data"].is_string() && first.as_object().is_some_and(|all| all.len() == 2);
-        let format = match bare.trim_start().starts_with('{') {
+        let format = match text.trim_start().starts_with('{') {
             true if is_whole => "binary",
             true => "json",
             false => "yaml",
         };
 
-        let clear = self.decrypt(name, bare, &encrypted, format, &[])?;
+        let clear = self.decrypt(name, &text, &encrypted, format, &[])?;
         self.files.insert(text, clear.clone());
         Ok(clear)
     }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 use verbund_client::failure::Failure;
+use verbund_model::FileText;
 use verbund_model::view::{API_VERSION, Kind};
 use verbund_texts::t;
 
@@ -100,18 +101,25 @@ pub fn in_files(paths: &[PathBuf], recursive: bool) -> Result<Vec<FileDocument>,
         let is_ours = |one: &FileDocument| {
             one.value["apiVersion"] == API_VERSION || one.value["kind"] == Kind::Workload.as_str()
         };
-        // A document of ours with a mistake must not be skipped.
-        let mentions_ours =
-            || fs::read_to_string(&file).is_ok_and(|text| text.contains(API_VERSION));
 
         match read {
             read if *root == file || !is_part(root, &file) => all.extend(read?),
             Ok(documents) => all.extend(documents.into_iter().filter(is_ours)),
-            Err(failure) if mentions_ours() => return Err(failure),
+            // A document of ours with a mistake must not be skipped.
+            Err(failure) if read_lossy(&file)?.contains(API_VERSION) => return Err(failure),
             Err(_) => {}
         }
     }
     Ok(all)
+}
+
+/// Reads a file of any size and encoding, to search it.
+pub(super) fn read_lossy(file: &Path) -> Result<String, Failure> {
+    let bytes = fs::read(file).map_err(|error| {
+        let path = file.display().to_string();
+        Failure::new(t!("file-unreadable", path = path, reason = verbund_errors::io(&error)))
+    })?;
+    Ok(FileText::decode(&bytes).lossy().into_owned())
 }
 
 /// Returns the file at a path, or the files with documents in the folder there. Fails if a folder

@@ -9,8 +9,8 @@ use verbund_client::failure::Failure;
 use verbund_model::view::{API_VERSION, Kind};
 use verbund_texts::t;
 
-use super::sources::ENDS;
-use super::{MAX_FILE, parse};
+use super::parse;
+use super::sources::{ENDS, read_lossy};
 
 /// Returns each of these workloads that has a document below one of the folders, with its file.
 /// Fails if a file or folder cannot be read, because it may contain one.
@@ -29,11 +29,7 @@ pub fn find<'a>(
     }
 
     for file in files {
-        // A document may be in UTF-16, and another file in any encoding.
-        let text = match verbund_client::read_argument(&file, MAX_FILE) {
-            Ok(text) => text,
-            Err(failure) => String::from_utf8_lossy(&fs::read(&file).map_err(|_| failure)?).into(),
-        };
+        let text = read_lossy(&file)?;
         let described = workloads.iter().filter(|name| describes(&text, name));
         found.extend(described.map(|name| (*name, file.clone())));
     }

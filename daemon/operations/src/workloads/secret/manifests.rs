@@ -1,10 +1,9 @@
 //! Sealed manifests: values of a secret that its workload uses as manifests.
 
-use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_keys::SecretValues;
 use verbund_machine::claimed_hosts;
-use verbund_machine::format::NEIGHBOURS;
+use verbund_model::FileText;
 use verbund_model::neighbours::hosts;
 use verbund_model::resource::Workload;
 use verbund_model::{Document, SecretName};
@@ -40,8 +39,7 @@ pub fn as_named(
 
 /// Fails if sealed manifests have a host that their workload does not claim. The sites that open
 /// them would refuse them, but without naming the host.
-pub async fn check_hosts(
-    client: &Client,
+pub fn check_hosts(
     workload: &Workload,
     name: &SecretName,
     values: &SecretValues,
@@ -49,7 +47,7 @@ pub async fn check_hosts(
     let lists = values.iter().filter(|_| workload.spec.sealed_manifests.contains(name));
     let lists = lists.filter_map(|(_, list)| serde_json::from_slice::<Vec<Document>>(list).ok());
     let unclaimed = &hosts(&lists.flatten().collect::<Vec<_>>()) - &claimed_hosts(workload);
-    if unclaimed.is_empty() || !client.has_format(NEIGHBOURS).await? {
+    if unclaimed.is_empty() {
         return Ok(());
     }
 
@@ -61,7 +59,7 @@ pub async fn check_hosts(
 
 fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure> {
     let none = || Failure::new(t!("secret-no-manifest", key = key));
-    let documents = apply::parse(key, std::str::from_utf8(value).map_err(|_| none())?)?;
+    let documents = apply::parse(key, &FileText::decode(value).strict().ok_or_else(none)?)?;
     if documents.is_empty() {
         return Err(none());
     }

@@ -10,6 +10,7 @@ use std::path::Path;
 
 use verbund_client::failure::Failure;
 use verbund_keys::SecretValues;
+use verbund_model::FileText;
 use verbund_texts::{listed, t};
 use zeroize::Zeroizing;
 
@@ -122,8 +123,9 @@ fn lines(
     tell: &mut (dyn FnMut(&str) + Send),
 ) -> Result<(), Failure> {
     let shown = path.display().to_string();
-    let text = text.strip_prefix(b"\xef\xbb\xbf").unwrap_or(text);
-    let mut rest = text.split(|byte| *byte == b'\n').enumerate().peekable();
+    // Comments may be in any encoding.
+    let text = Zeroizing::new(FileText::decode(text).lossy().into_owned());
+    let mut rest = text.as_bytes().split(|byte| *byte == b'\n').enumerate().peekable();
 
     while let Some((number, line)) = rest.next() {
         let line = line.strip_suffix(b"\r").unwrap_or(line).trim_ascii_start();
@@ -202,7 +204,8 @@ impl Odd {
 
 /// Splits a line at its first `=`. `is_last` is true if no text follows on the next line.
 fn read_line(line: &[u8], is_last: bool) -> Result<(&str, &[u8]), Odd> {
-    if line.contains(&0) || std::str::from_utf8(line).is_err() {
+    let is_odd = |line: &str| line.contains(['\0', char::REPLACEMENT_CHARACTER]);
+    if std::str::from_utf8(line).ok().is_none_or(is_odd) {
         return Err(Odd::Encoding);
     }
 
@@ -316,11 +319,17 @@ mod tests {
     }
 
     #[test]
-    fn lines_that_are_not_utf_8_are_refused() {
-        // As PowerShell writes it.
+    fn lines_from_powershell_are_read() {
         let utf_16: Vec<u8> =
-            "\u{feff}DB_USER=wohngeld\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        for wrong in [&b"NAME=M\xfcller\nSTADT=K\xf6ln\n"[..], b"N\0A\0=\0x\0\n", &utf_16] {
+            "\u{feff}STADT=Köln\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let mut values = SecretValues::default();
+        lines(&mut values, &utf_16, Path::new("env"), &mut |_| {}).unwrap();
+        assert_eq!(values.iter().collect::<Vec<_>>(), [("STADT", "Köln".as_bytes())]);
+    }
+
+    #[test]
+    fn lines_that_are_not_utf_8_are_refused() {
+        for wrong in [&b"NAME=M\xfcller\nSTADT=K\xf6ln\n"[..], b"N\0A\0=\0x\0\n"] {
             let mut values = SecretValues::default();
             let error =
                 lines(&mut values, wrong, Path::new("env"), &mut |_| {}).unwrap_err().to_string();

@@ -6,6 +6,7 @@ use std::io::{self, Read};
 
 use flate2::read::GzDecoder;
 use serde_json::Value;
+use verbund_model::FileText;
 
 use super::copy::Files;
 use super::looked_up;
@@ -45,11 +46,11 @@ impl About {
     fn add(&mut self, name: &str, bytes: &[u8], depth: usize) {
         let mut folders = name.split('/').rev().skip(1);
         if name == "Chart.yaml" {
-            self.label = label(&String::from_utf8_lossy(bytes));
+            self.label = label(&FileText::decode(bytes).lossy());
         } else if name.ends_with(".tgz") && folders.clone().next() == Some("charts") {
             drop(self.add_packed(&format!("{name}/"), bytes, depth + 1));
         } else if folders.any(|folder| folder == "templates") {
-            let text = String::from_utf8_lossy(bytes);
+            let text = FileText::decode(bytes).lossy();
             let kinds = looked_up(&text).into_iter().filter(|kind| *kind != "Secret");
             let shown = |kind: &str| format!("{} ({})", kind.escape_debug(), name.escape_debug());
             self.lookups.extend(kinds.map(shown));

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
+use verbund_model::FileText;
 use verbund_texts::t;
 
 use super::Ignore;
@@ -92,7 +93,7 @@ impl Walk<'_> {
         let path = self.root.join(IGNORE);
         if path.is_file() {
             let bytes = contents(&self.resolved(path)?, &mut self.left)?;
-            self.ignore = Ignore::parse(&String::from_utf8_lossy(&bytes));
+            self.ignore = Ignore::parse(&FileText::decode(&bytes).lossy());
             self.files.insert(IGNORE.to_owned(), bytes);
         }
         Ok(())

@@ -28,7 +28,7 @@ impl Ignore {
     /// Parses the file. An invalid rule is left out, and Helm reports it later.
     #[must_use]
     pub fn parse(text: &str) -> Self {
-        let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+        let lines = text.lines().map(str::trim);
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
         Self(lines.chain([HIDDEN_TEMPLATES]).filter_map(Rule::parse).collect())
     }
@@ -126,7 +126,7 @@ mod tests {
         // A path with a slash at its end is a folder.
         for (rule, skipped, kept) in [
             ("*.bak", "a/b.bak", "a.bak/b"),
-            ("\u{feff} test/ \r\n", "a/test/", "test"),
+            (" test/ \r\n", "a/test/", "test"),
             ("/a.txt", "a.txt", "b/a.txt"),
             ("docs/*.md", "docs/a.md", "docs/a/b.md"),
             ("a?[b-dx]", "aüc", "aüe"),
