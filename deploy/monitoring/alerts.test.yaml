@@ -46,14 +46,14 @@ tests:
   - expr: count by (subject) (ALERTS{alertname="VerbundRulesBroken", alertstate="firing"})
     eval_time: 125m
     exp_samples: [{labels: '{subject="cluster/nord-1"}', value: 1}]
-- name: a site is lost, and daemons of release 0.4 count a workload that waits for a person
+- name: a site is lost, and a workload waits for a person
   interval: 1m
   input_series:
   - {series: 'verbund_site_lost{instance="mitte", site="nord"}', values: '0x4 1x10'}
   - {series: 'verbund_site_lost{instance="sued", site="nord"}', values: '0x4 1x10'}
   - {series: 'verbund_quorum_spare{instance="mitte"}', values: '1x4 0x20'}
   - {series: 'verbund_voters{instance="mitte"}', values: '3x30'}
-  - {series: 'verbund_awaited{instance="mitte", for="failover"}', values: '0x4 2x10'}
+  - {series: 'verbund_workload_alert{instance="mitte", event="decision-awaited", organisation="dataport", workload="kfz"}', values: '_x5 1x10'}
   promql_expr_test:
   - expr: count(ALERTS{alertstate="firing"})
     eval_time: 4m

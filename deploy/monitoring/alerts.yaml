@@ -12,21 +12,13 @@ groups:
     expr: max by (instance) (verbund_state_current == 0 or verbund_quorum_held == 0)
   - record: verbund:no_current_daemon
     expr: absent(verbund_quorum_held unless on (instance) verbund:stale_daemon)
-  # Daemons der Version 0.4 nennen nur die Zahl der Fachverfahren.
-  - record: verbund:counted_alert
-    expr: >-
-      label_replace(verbund_awaited{for="failover"} > 0, "event", "decision-awaited", "", "")
-      or label_replace(verbund_workloads{state="nowhere"} > 0, "event", "nowhere", "", "")
   - record: verbund:workload_alert
     expr: >-
       max by (event, organisation, workload, site, cluster) (verbund_workload_alert)
-      or max by (event) (verbund:counted_alert unless on (instance) verbund:stale_daemon unless on () verbund_state_current == 1)
       or (verbund:workload_alert and on () verbund:no_current_daemon)
   - record: verbund:workload_unwell
     expr: >-
       max by (state, organisation, workload) (verbund_workload_unwell unless on (instance) verbund:stale_daemon)
-      or max by (state) (verbund_workloads{state=~"failed|waiting|unknown"} > 0 unless on (instance) verbund:stale_daemon
-      unless on () verbund_state_current == 1)
       or (verbund:workload_unwell and on () verbund:no_current_daemon)
   - record: verbund:files_within_rpo
     expr: >-

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{
-    Amounts, ApiKind, Bundle, Data, DataCopy, DatabaseCheck, FenceLevel, KindNames, Lag, Mode,
-    Postgres, Replication, StoredObject, Stuck, WalEnd, WorkloadSpec,
+    Amounts, ApiKind, Bundle, Data, DataCopy, DatabaseCheck, FenceLevel, Lag, Mode, Postgres,
+    Replication, StoredObject, Stuck, WalEnd, WorkloadSpec,
 };
 use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
@@ -67,17 +67,16 @@ pub struct DesiredCopy {
     /// Its files and Secrets, if `data` has one of its lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data: Option<DesiredData>,
-    /// `None` from a daemon of an earlier release, and for an agent of one.
+    /// `None` for a copy that is gone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release: Option<Release>,
     /// What the log knows about the workload's data in this cluster. `None` if it accepts no report
     /// about that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stored: Option<Vec<StoredObject>>,
-    /// The excluded organisations. Only their workloads are handed over. `None` from a daemon of an
-    /// earlier release, and for an agent of one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub excluded: Option<Arc<[OrgName]>>,
+    /// The excluded organisations. Only their workloads are handed over.
+    #[serde(default)]
+    pub excluded: Arc<[OrgName]>,
 }
 
 /// The version that a copy should run.
@@ -130,13 +129,12 @@ pub struct DesiredDatabase {
     pub synchronous: bool,
     /// `None` until the database has accepted writes.
     pub replication: Option<Replication>,
-    /// `None` if the log does not accept measurements yet.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub measuring: Option<Measuring>,
+    #[serde(default)]
+    pub measuring: Measuring,
 }
 
 /// What the log knows about a database besides its replication.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Measuring {
     /// `None` until an agent has reported a measurement.
@@ -167,7 +165,7 @@ impl DesiredDatabase {
             data: spec.database()?,
             synchronous: spec.database_rpo() == 0,
             replication: replication.cloned(),
-            measuring: None,
+            measuring: Measuring::default(),
         })
     }
 }
@@ -177,12 +175,6 @@ impl DesiredCopy {
     #[must_use]
     pub const fn is_exclusive(&self) -> bool {
         matches!(self.mode, Mode::Exclusive { .. })
-    }
-
-    /// Returns false if [`Self::organisation`] is only that of the site. Daemons of earlier releases
-    /// send that for a deleted workload.
-    pub(crate) fn names_owner(&self) -> bool {
-        self.excluded.is_some() || self.role != (DesiredRole::Gone { deleted: true })
     }
 
     /// Returns false between the command that creates a workload and the one that adds its
@@ -207,48 +199,6 @@ impl DesiredCopy {
         };
         let sealed = self.secrets.iter().chain(self.sealed_manifests.iter()).map(of_secret);
         self.manifests.iter().map(Document::len).chain(sealed).sum()
-    }
-
-    /// Returns the copy for an agent of a release without databases, if it needs another one.
-    #[must_use]
-    pub fn without_database(&self) -> Option<Self> {
-        let authority = self.database.as_ref().and_then(|database| database.data.authority());
-        let Some(name) = authority else { return self.without_measuring() };
-        Some(Self { database: None, ..self.too_new(name) })
-    }
-
-    /// An older agent would reject the whole desired state.
-    fn too_new(&self, name: SecretName) -> Self {
-        Self { data: None, ..self.closed(name, "this agent is too old for spec.data; update it") }
-    }
-
-    /// Returns the copy with manifests that no agent can open. So it changes no object of this
-    /// workload, and reports the reason.
-    pub(crate) fn closed(&self, name: SecretName, reason: &str) -> Self {
-        let content = SecretContent::Closed { reason: reason.to_owned() };
-        let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
-        Self { sealed_manifests, ..self.clone() }
-    }
-
-    /// Returns the copy for an agent of a release that neither measures databases nor copies files,
-    /// if it needs another one.
-    #[must_use]
-    pub fn without_measuring(&self) -> Option<Self> {
-        let measures = self.database.as_ref().is_some_and(|database| database.measuring.is_some());
-        let copy = match &self.data {
-            Some(_) => self.too_new(Data::sealed_name(Data::FILES_KEY)?),
-            None => measures.then(|| self.clone())?,
-        };
-
-        let database =
-            copy.database.map(|database| DesiredDatabase { measuring: None, ..database });
-        Some(Self { database, ..copy })
-    }
-
-    /// Returns the copy for an agent of a release without roll-outs, if it needs another one.
-    #[must_use]
-    pub fn without_release(&self) -> Option<Self> {
-        self.release.map(|_| Self { release: None, ..self.clone() })
     }
 
     /// Returns the fence level of an exclusive copy.
@@ -320,19 +270,9 @@ pub struct Desired {
     /// Cluster-scoped kinds that the cluster's operator allows in manifests.
     pub cluster_kinds: BTreeSet<ApiKind>,
     pub workloads: BTreeMap<WorkloadName, Arc<DesiredCopy>>,
-    /// True if the log accepts updates of an observation, and keeps its time current.
-    #[serde(default)]
-    pub takes_updates: bool,
 }
 
 impl Desired {
-    /// Returns the kinds that the log accepts in an observation. The log format that brought updates
-    /// also brought the further names.
-    #[must_use]
-    pub const fn kind_names(&self) -> KindNames {
-        if self.takes_updates { KindNames::Any } else { KindNames::Conventional }
-    }
-
     /// Returns a desired state without copies and without a lease.
     #[must_use]
     pub const fn nothing(cluster: ClusterName) -> Self {
@@ -342,7 +282,6 @@ impl Desired {
             lease: None,
             cluster_kinds: BTreeSet::new(),
             workloads: BTreeMap::new(),
-            takes_updates: false,
         }
     }
 }

@@ -96,7 +96,7 @@ impl ServerDryRun {
             pod_security: Level::of(&spec.requirements.labels),
             release: None,
             stored: None,
-            excluded: there.and_then(|copy| copy.excluded.clone()),
+            excluded: there.map(|copy| copy.excluded.clone()).unwrap_or_default(),
         }
     }
 }

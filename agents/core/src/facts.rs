@@ -31,6 +31,7 @@ pub struct Facts {
     pub workload: String,
     pub organisation: String,
     /// The id of the federation. Empty if an agent of release 0.4 or earlier wrote the namespace.
+    // STORED: namespace_without_a_federation_follows_only_a_handover
     pub federation: String,
     /// The federation generation in which the log last confirmed the organisation.
     pub federation_generation: u64,
@@ -137,12 +138,12 @@ impl Facts {
         }
 
         // An earlier release may have handed the workload over, and recorded no federation.
+        // STORED: namespace_without_a_federation_follows_only_a_handover
         let is_own = |organisation: &OrgName| self.organisation == organisation.as_str();
-        let was_excluded =
-            self.federation.is_empty() && copy.excluded.iter().any(|all| all.iter().any(is_own));
+        let was_excluded = self.federation.is_empty() && copy.excluded.iter().any(is_own);
         let is_handed_over = !self.orphan && (*self == present || was_excluded);
 
-        if is_own(&copy.organisation) || is_handed_over || !copy.names_owner() {
+        if is_own(&copy.organisation) || is_handed_over {
             Owner::Copy
         } else {
             Owner::OtherOrganisation

@@ -49,7 +49,6 @@ pub mod hooks;
 
 mod copied;
 
-pub mod older;
 pub mod secret;
 
 pub mod stages;

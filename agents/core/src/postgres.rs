@@ -33,7 +33,7 @@ pub use self::sample::{
     DatabaseReading, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name,
 };
 use self::tracker::Tracker;
-use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
 use crate::observed::{ObservedCopy, ObservedPod};
 use crate::{files, names};
 
@@ -193,7 +193,7 @@ impl<'a> Database<'a> {
     /// Returns true if the move ends like a failover. CloudNativePG may never finish a demotion
     /// during which it loses a pod.
     fn gives_up_demotion(&self) -> bool {
-        let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
+        let check = self.wanted.measuring.check.as_ref();
         let skips_standby = check.is_some_and(|check| check.skips_standby);
         let has_all_rows =
             self.replication().and_then(Replication::current).is_some() && !skips_standby;
@@ -286,9 +286,7 @@ impl<'a> Database<'a> {
         }
 
         let end = self.seen.stuck_at()?;
-        let Some(measuring) = &self.wanted.measuring else {
-            return Some(keep("is copied again by itself only with log format 7"));
-        };
+        let measuring = &self.wanted.measuring;
         Some(
             match measuring.stuck_at(end).and_then(|stuck| Some((stuck.contained?, stuck.proofs))) {
                 None => Verdict::Pending,
@@ -379,7 +377,7 @@ pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
         DesiredRole::Stopping => true,
         DesiredRole::Standby => {
             let follows = wanted.replication.as_ref().is_some_and(|log| log.follower().is_some());
-            follows && wanted.measuring.as_ref().is_some_and(Measuring::doubts_standby)
+            follows && wanted.measuring.doubts_standby()
         }
         DesiredRole::Gone { .. } => false,
     }

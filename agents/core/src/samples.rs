@@ -53,7 +53,7 @@ pub(crate) fn copy(mode: Mode, role: DesiredRole, epoch: u64, bodies: &[Value]) 
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: Some(Arc::new([])),
+        excluded: Arc::new([]),
         database: None,
         data: None,
         amounts: Amounts { cpu_millis: 500, pods: 2, ..Amounts::default() },

@@ -16,7 +16,7 @@ use verbund_model::{ClusterName, Outcome, WorkloadName};
 
 use crate::AgentAnswer;
 use crate::dial::Dialled;
-use crate::message::{AgentTask, LARGE, MEASURE};
+use crate::message::{AgentTask, MEASURE};
 use crate::message::{Certified, NOT_NOW, OpenSession, Sessions};
 use crate::proto::agent_client::AgentClient;
 use crate::proto::{
@@ -24,7 +24,7 @@ use crate::proto::{
     ask_reply, renew_reply, watch_message,
 };
 use crate::service::RenewalMessage;
-use crate::{MAX_MESSAGE, MAX_TO_AGENT};
+use crate::{MAX_MESSAGE, MAX_TO_AGENT, NEEDS_UPGRADE, PROTOCOL};
 use serde::Serialize;
 use verbund_rules::Measurement;
 
@@ -42,7 +42,8 @@ const KNOWN: [&str; 10] = [
     "pods",
     "proof",
     MEASURE,
-    LARGE,
+    // SKEW(0.5): without it, that daemon asks no question of 1 MiB or more.
+    "large",
 ];
 
 /// Why a call to the daemon failed.
@@ -123,6 +124,7 @@ impl Link {
             measurements: true,
             releases: true,
             keeps_data: true,
+            protocol: PROTOCOL,
         };
         let stream = self.client.clone().watch(request).await?.into_inner();
         Ok(Watch {
@@ -268,9 +270,12 @@ impl Watch {
                 if commit.index < self.desired.index || commit.whole == self.began {
                     return Err(nonsense("received an outdated state, or one out of order"));
                 }
+                // SKEW(0.5): its daemons also send a state below that format.
+                if !commit.takes_updates {
+                    return Err(LinkError::Refused(NEEDS_UPGRADE.to_owned()));
+                }
 
                 self.desired.index = commit.index;
-                self.desired.takes_updates = commit.takes_updates;
                 self.desired.lease = serde_json::from_slice(&commit.lease).map_err(nonsense)?;
                 self.desired.cluster_kinds =
                     serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
@@ -376,7 +381,7 @@ impl Sent {
             lease: serde_json::to_vec(&desired.lease)?,
             cluster_kinds: serde_json::to_vec(&desired.cluster_kinds)?,
             whole: !self.began,
-            takes_updates: desired.takes_updates,
+            takes_updates: true,
         })));
 
         self.began = true;

@@ -30,6 +30,13 @@ pub use server::{QueryError, Questions, serve};
 pub use service::{AgentService, AgentServiceError, RenewalMessage, RenewalMessages};
 pub use verbund_agent_core::{AgentAnswer, Question};
 
+/// The version of this protocol. A daemon also serves agents of the version before.
+const PROTOCOL: u32 = 2;
+
+/// The reason why an agent gets no desired state from a federation with too low a log format.
+pub const NEEDS_UPGRADE: &str = "the federation's log format is too old for this release; \
+    update all daemons, and run verbund federation upgrade";
+
 /// Maximum size of a message from an agent, in bytes.
 pub const MAX_MESSAGE: usize = 4 * 1024 * 1024;
 

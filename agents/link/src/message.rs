@@ -65,9 +65,6 @@ pub struct Certified {
 /// The name by which agents list their support for [`AgentTask::Measure`].
 pub(crate) const MEASURE: &str = "measure";
 
-/// The name by which agents list their support for questions of 1 MiB and more.
-pub(crate) const LARGE: &str = "large";
-
 /// What a daemon asks of an agent. Users can only send questions, never an order to measure.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -2,7 +2,7 @@
 
 mod workload_query;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,8 +15,6 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::Server;
 use tonic::transport::server::Connected;
 use tonic::{Code, Request, Response, Status, Streaming};
-use verbund_agent_core::DesiredCopy;
-use verbund_agent_core::older::{make_readable, protect};
 use verbund_identity::{LoginRequest, Subject, TrustDomain};
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, WorkloadName};
@@ -30,9 +28,11 @@ use crate::proto::{
     SessionRequest, SubmitReply, SubmitRequest, WatchMessage, WatchRequest, renew_reply,
 };
 use crate::service::{AgentService, AgentServiceError, RenewalMessage};
-use crate::{MAX_HAVE, MAX_MESSAGE, MAX_TO_AGENT};
+use crate::{MAX_HAVE, MAX_MESSAGE, MAX_TO_AGENT, PROTOCOL};
 
 pub use workload_query::{QueryError, Questions};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The daemon reports every connected agent as alive. So it must disconnect a hung agent before the
 /// lease ends. Otherwise the leader opens a new lease that the agent cannot hold.
@@ -92,6 +92,11 @@ impl<D: AgentService> Agents<D> {
     }
 }
 
+fn is_too_old(agent: &WatchRequest) -> bool {
+    // SKEW(0.5): it names no version, and is the first release that keeps data.
+    agent.protocol.max(agent.keeps_data.into()) < PROTOCOL - 1
+}
+
 fn status(error: AgentServiceError) -> Status {
     match error {
         AgentServiceError::Unknown(_) => Status::failed_precondition(error.to_string()),
@@ -117,26 +122,16 @@ impl<D: AgentService> Agent for Agents<D> {
         request: Request<WatchRequest>,
     ) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let WatchRequest { have, databases, measurements, releases, keeps_data } =
-            request.into_inner();
-        let rewrites: &[Rewrite] = match (databases, measurements, releases, keeps_data) {
-            (false, ..) => &[
-                protect,
-                make_readable,
-                DesiredCopy::without_release,
-                DesiredCopy::without_database,
-            ],
-            (true, false, ..) => &[
-                protect,
-                make_readable,
-                DesiredCopy::without_release,
-                DesiredCopy::without_measuring,
-            ],
-            (true, true, false, _) => &[protect, make_readable, DesiredCopy::without_release],
-            (true, true, true, false) => &[protect, make_readable],
-            (true, true, true, true) => &[],
-        };
+        // An agent that is too old could delete data that the desired state lacks. Without a watch it keeps its
+        // last state, and renews its lease.
+        if is_too_old(request.get_ref()) {
+            self.questions.note_too_old(&cluster);
+            return Err(Status::failed_precondition(format!(
+                "the agent of cluster {cluster} is too old for this daemon; update it to {VERSION}"
+            )));
+        }
 
+        let have = request.into_inner().have;
         if have.len() > MAX_HAVE {
             return Err(Status::invalid_argument(format!(
                 "too many workloads; at most {MAX_HAVE} are allowed"
@@ -150,7 +145,7 @@ impl<D: AgentService> Agent for Agents<D> {
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
-            if let Err(error) = push(&*service, &cluster, have, rewrites, &sender).await {
+            if let Err(error) = push(&*service, &cluster, have, &sender).await {
                 let _gone = sender.send(Err(error)).await;
             }
         });
@@ -254,35 +249,18 @@ fn reply(message: &RenewalMessage) -> Result<RenewReply, serde_json::Error> {
     Ok(RenewReply { reply: Some(reply) })
 }
 
-/// Returns the form of a copy that an agent can read, if that is another one.
-type Rewrite = fn(&DesiredCopy) -> Option<DesiredCopy>;
-
-fn rewrite(copy: &Arc<DesiredCopy>, rewrites: &[Rewrite]) -> Arc<DesiredCopy> {
-    rewrites.iter().fold(copy.clone(), |copy, rewrite| rewrite(&copy).map_or(copy, Arc::new))
-}
-
 /// Sends the complete state, and then its changes, until the agent disconnects.
 async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
-    rewrites: &[Rewrite],
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
-    let mut rewritten: BTreeMap<WorkloadName, (Arc<DesiredCopy>, Arc<DesiredCopy>)> =
-        BTreeMap::new();
     let mut known = have;
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
 
     loop {
-        let mut before = std::mem::take(&mut rewritten);
-        for (name, copy) in &mut desired.workloads {
-            // Rewriting parses the manifests, and this runs for every burst of entries.
-            let same = before.remove(name).filter(|(original, _)| Arc::ptr_eq(original, copy));
-            let readable = same.map_or_else(|| rewrite(copy, rewrites), |(_, readable)| readable);
-            rewritten.insert(name.clone(), (std::mem::replace(copy, readable.clone()), readable));
-        }
         for message in sent.difference(&desired).map_err(internal)? {
             if sender.send(Ok(message)).await.is_err() {
                 return Ok(());
@@ -294,5 +272,24 @@ async fn push<D: AgentService>(
             next = service.next(cluster, &known, desired.index) => next.map_err(status)?,
             () = sender.closed() => return Ok(()),
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_this_release_and_the_one_before_are_served() {
+        let of_0_4 = WatchRequest {
+            databases: true,
+            measurements: true,
+            releases: true,
+            ..Default::default()
+        };
+        let of_0_5 = WatchRequest { keeps_data: true, ..of_0_4.clone() };
+        let own = WatchRequest { protocol: PROTOCOL, ..Default::default() };
+
+        assert_eq!([of_0_4, of_0_5, own].each_ref().map(is_too_old), [true, false, false]);
     }
 }

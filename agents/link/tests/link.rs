@@ -107,7 +107,7 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         database: None,
         data: None,
         amounts: Amounts::default(),
@@ -208,7 +208,6 @@ async fn served() -> Served {
     let (site, stranger) = (Site::new("alpha"), Site::new("beta"));
     let desired = Desired {
         index: 10,
-        takes_updates: true,
         lease: Some(DesiredLease {
             generation: 1,
             opened: 5,

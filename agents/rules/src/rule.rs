@@ -159,6 +159,7 @@ struct RuleSet {
 
 /// Returns true if a policy's document is meant as a rule set. Earlier releases accepted any
 /// document, so the field `rules` alone does not decide.
+// STORED: wrong_rule_sets_are_named_and_other_policies_are_ignored
 #[must_use]
 pub fn is_rule_set(document: &Value) -> bool {
     let mut rules = document["rules"].as_array().into_iter().flatten();

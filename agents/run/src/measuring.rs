@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use verbund_agent_core::{Desired, Driver};
+use verbund_agent_core::Driver;
 use verbund_model::resource::{Amounts, KindNames, Observation};
 
 use crate::reporting::Outbox;
@@ -24,7 +24,7 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
         let observation = match tokio::time::timeout(TIMEOUT, driver.measure()).await {
             Ok(Ok(measured)) => {
                 shared.set_scopes(measured.scopes);
-                Some(reportable(measured.observation, shared.desired().as_deref()))
+                Some(reportable(measured.observation))
             }
             Ok(Err(error)) => reported.impaired(&error.to_string()),
             Err(_) => reported.impaired("no answer from its API server in time"),
@@ -50,11 +50,9 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
     }
 }
 
-/// Leaves out the kinds for which the log would refuse the whole observation. In doubt a kind stays,
-/// because a workload may need it.
-fn reportable(mut seen: Observation, desired: Option<&Desired>) -> Observation {
-    let names = desired.map_or(KindNames::Any, Desired::kind_names);
-    seen.kinds.retain(|kind| names.has(kind));
+/// Leaves out the kinds for which the log would refuse the whole observation.
+fn reportable(mut seen: Observation) -> Observation {
+    seen.kinds.retain(|kind| KindNames::Any.has(kind));
     seen
 }
 
@@ -162,13 +160,6 @@ mod tests {
             impairment: String::new(),
         };
 
-        let format_7 = Desired::nothing("alpha".parse().unwrap());
-        assert_eq!(reportable(seen.clone(), Some(&format_7)).kinds, [kind("User")].into());
-
-        let format_8 = Desired { takes_updates: true, ..format_7 };
-        for desired in [Some(&format_8), None] {
-            let kinds = reportable(seen.clone(), desired).kinds;
-            assert_eq!(kinds, ["User", "ldapUser"].map(kind).into());
-        }
+        assert_eq!(reportable(seen).kinds, ["User", "ldapUser"].map(kind).into());
     }
 }

@@ -251,19 +251,11 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
-    fn next(&self) -> Vec<Report> {
-        self.batch(self.shared.desired().is_some_and(|desired| desired.takes_updates))
-    }
-
     /// Returns the next batch. The log applies it in any order, so it has one report for each workload
     /// at most, or only such about single objects: first its Secrets, if a receipt waits for them, then
     /// the receipt, other data, and the phase.
-    fn batch(&self, takes_updates: bool) -> Vec<Report> {
+    fn next(&self) -> Vec<Report> {
         let inner = &mut *self.inner();
-        if !takes_updates {
-            inner.reported_losses.append(&mut inner.losses);
-        }
-
         let data = inner.data.iter().filter(|(.., submitted)| submitted.is_none());
         let (mut batch, mut busy) = (Vec::new(), BTreeSet::new());
         let mut sharing = BTreeSet::new();
@@ -301,7 +293,7 @@ impl Outbox {
 
         if let Some(observation) = inner.observation.clone() {
             inner.logged.take_if(|logged| lasting(logged) != lasting(&observation));
-            let is_update = takes_updates && inner.logged.is_some();
+            let is_update = inner.logged.is_some();
             batch.push(Report::Observation { observation, is_update });
         }
         batch
@@ -543,30 +535,18 @@ mod tests {
         let (outbox, name) = (outbox(), WorkloadName::new("a").unwrap());
         let loss = LeaseLoss { since: 5, is_observed: true };
         outbox.phase(&name, 1, CopyPhase::Ready);
-        outbox.reported(outbox.batch(true).remove(0));
+        outbox.reported(outbox.next().remove(0));
 
         outbox.lease_loss(&name, loss);
         outbox.phase(&name, 1, CopyPhase::Failed { reason: "no lease".to_owned() });
         outbox.phase(&name, 1, CopyPhase::Ready);
-        let report = outbox.batch(true).remove(0);
+        let report = outbox.next().remove(0);
         assert!(matches!(&report, Report::Phases(all) if all[0].lease_loss == Some(loss)));
 
         outbox.reported(report);
         outbox.lease_loss(&name, loss);
         outbox.phase(&name, 1, CopyPhase::Ready);
-        assert!(outbox.batch(true).is_empty());
-    }
-
-    #[test]
-    fn earlier_log_formats_get_no_report_of_a_stop() {
-        let (outbox, name) = (outbox(), WorkloadName::new("a").unwrap());
-
-        outbox.lease_loss(&name, LeaseLoss { since: 5, is_observed: true });
-        outbox.phase(&name, 1, CopyPhase::Pending);
-
-        assert!(
-            matches!(&outbox.batch(false)[..], [Report::Phases(all)] if all[0].lease_loss.is_none())
-        );
+        assert!(outbox.next().is_empty());
     }
 
     #[test]

@@ -17,6 +17,7 @@ use crate::language::preferred_language;
 use crate::port::Federation;
 use crate::problem::{Problem, ProblemKind};
 use crate::service::Service;
+use crate::wire::VERBUND_FORMAT;
 
 /// Turns off buffering in nginx, which otherwise collects 4 to 8 KiB before it forwards anything. A
 /// watch may take hours to produce that much.
@@ -57,6 +58,7 @@ fn admit<F: Federation>(
     if matches!(site, Some(b"cross-site" | b"same-site")) {
         return Err(Problem::with_detail(ProblemKind::CrossOrigin, || t!("problem-cross-origin")));
     }
+    crate::too_old::check(headers)?;
     service.gate.request()
 }
 
@@ -99,6 +101,7 @@ fn finish(mut response: Response, instance: &str) -> Response {
         CONTENT_SECURITY_POLICY,
         HeaderValue::from_static("default-src 'none'; frame-ancestors 'none'"),
     );
+    headers.insert(VERBUND_FORMAT, verbund_machine::FORMAT.into());
     if is_stream {
         headers.insert(X_ACCEL_BUFFERING, HeaderValue::from_static("no"));
     }

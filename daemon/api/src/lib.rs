@@ -18,7 +18,6 @@ pub mod description;
 mod fields;
 mod frames;
 mod gate;
-mod known_format;
 mod language;
 mod layer;
 mod page;
@@ -32,6 +31,7 @@ mod settings;
 pub mod share;
 pub mod silence;
 pub mod status;
+mod too_old;
 pub mod wire;
 
 pub use caller::Caller;

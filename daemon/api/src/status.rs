@@ -230,8 +230,7 @@ pub struct Status {
     pub certificate_not_after: Option<Millis>,
     /// The disk that contains the log.
     pub disk: Disk,
-    /// The coordinators of the federation. Older daemons do not report them.
-    #[serde(default)]
+    /// The coordinators of the federation.
     pub coordinators: Coordinators,
     /// Useful information about conditions that are not dangerous and that nobody can change at the
     /// moment.
@@ -243,17 +242,6 @@ pub struct Status {
 }
 
 impl Status {
-    /// Removes the delays. Clients of the first release may reject this field, so only those that
-    /// ask for it get it.
-    #[must_use]
-    pub fn without_delays(mut self) -> Self {
-        self.sites
-            .iter_mut()
-            .flat_map(|site| &mut site.nodes)
-            .for_each(|node| node.delay_us = None);
-        self
-    }
-
     /// Returns the clusters that have exclusive workloads, but hold no lease.
     #[must_use]
     pub fn without_lease(&self) -> BTreeSet<ClusterName> {

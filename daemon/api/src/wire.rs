@@ -9,7 +9,6 @@ use serde_json::value::RawValue;
 use verbund_agent_core::Question;
 use verbund_identity::{AskedBy, LoginRequest};
 use verbund_model::resource::{CopyRole, Der, EvidenceSubject, Millis};
-use verbund_model::view::Kind;
 use verbund_model::{
     ClusterName, Document, FederationId, KeyId, Outcome, PublicKey, Refusal, SecretName, SiteName,
     WorkloadName,
@@ -39,25 +38,10 @@ impl Omit {
     }
 }
 
-/// The kinds that earlier releases do not know.
-const LATER_KINDS: [Kind; 8] = [
-    Kind::NodeAbsence,
-    Kind::DatabaseCheck,
-    Kind::DataCopy,
-    Kind::SignIn,
-    Kind::OrderEvent,
-    Kind::StoredData,
-    Kind::Outage,
-    Kind::Hosting,
-];
+/// The `Accept` header by which daemons recognise Verbund's own clients of every release.
+pub const OWN_ACCEPT: &str = "application/json, */*;q=0.1";
 
-/// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a
-/// kind that they do not know, so later kinds are sent only on request.
-pub fn watched_by_default() -> impl Iterator<Item = Kind> {
-    Kind::ALL.iter().copied().filter(|kind| !LATER_KINDS.contains(kind))
-}
-
-/// The header with the newest log format that the caller knows.
+/// The header with the newest log format that the sender of a request or an answer knows.
 pub const VERBUND_FORMAT: HeaderName = HeaderName::from_static("verbund-format");
 
 /// The header with the proof of who asks a question about a workload, as [`write_asked`] writes it.
@@ -266,7 +250,8 @@ pub struct SessionDocument {
     /// old.
     pub time: Millis,
     /// The node's clock, in milliseconds since 1970. The `notAfter` of a statement may be at most
-    /// 15 minutes ahead of it. Older daemons do not report it.
+    /// 15 minutes ahead of it.
+    // SKEW(0.5): its daemons leave it out for Verbund's own clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(!skip_serializing_if, required)]
     pub now: Option<Millis>,

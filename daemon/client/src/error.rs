@@ -3,7 +3,7 @@
 use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::resource::UserRole;
 use verbund_model::view::Kind;
-use verbund_model::{Phrase, Refusal};
+use verbund_model::{Phrase, Refusal, SiteName};
 use verbund_texts::t;
 
 use crate::exit::Exit;
@@ -26,6 +26,9 @@ pub enum ApiError {
     /// Every site that could be asked is excluded. The server has not received the request.
     #[error("{text}")]
     Excluded { text: String, remedy: String },
+    /// The daemon's answers may lack what this client relies on.
+    #[error("{}", t!("problem-daemon-too-old", site = .0.as_str()))]
+    TooOld(SiteName),
     /// The connection broke. The server may have received the whole request.
     #[error("{0}")]
     Broken(String),
@@ -78,6 +81,7 @@ impl ApiError {
             | Self::Large
             | Self::Stranger(_)
             | Self::Clocks(_)
+            | Self::TooOld(_)
             | Self::Excluded { .. } => false,
             Self::Problem(_) => {
                 matches!(
@@ -123,6 +127,7 @@ impl ApiError {
             Self::Unreachable(_) | Self::Broken(_) => Some(t!("client-unreachable-remedy")),
             Self::Stranger(_) => Some(t!("client-stranger-remedy")),
             Self::Clocks(_) => Some(t!("client-clocks-remedy")),
+            Self::TooOld(_) => Some(t!("problem-daemon-too-old-remedy")),
             Self::Excluded { remedy, .. } => Some(remedy.clone()),
             Self::Odd(_) | Self::Large => Some(t!("client-odd-remedy")),
             Self::Problem(problem) => match &problem.refusal {
@@ -147,8 +152,7 @@ impl ApiError {
 /// Returns the remedy for a refusal.
 pub fn of_refusal(refusal: &Refusal) -> Option<String> {
     match refusal {
-        // No role makes a user a coordinator. Older sites send only text, which does not show
-        // whether a role would help.
+        // No role makes a user a coordinator. Plain text does not show whether a role would help.
         Refusal::NotAuthorised { needed: needed @ Phrase::Said(..), .. }
             if needed.value("role").is_none()
                 && !needed.is("user_with_any_role")

@@ -6,14 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ::http::header::{ACCEPT, ACCEPT_LANGUAGE, CONTENT_LENGTH, CONTENT_TYPE};
-use ::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response};
+use ::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response, StatusCode};
 use http_body_util::{BodyExt as _, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http2::SendRequest;
 use hyper::rt::Executor;
 use hyper_util::rt::{TokioIo, TokioTimer};
-use tokio::sync::{Mutex, watch};
+use tokio::sync::{Mutex, OnceCell, watch};
+use verbund_api::wire::{OWN_ACCEPT, VERBUND_FORMAT};
 use verbund_api::{PROBLEM_TYPE, ProblemDocument};
+use verbund_machine::{FORMAT, MIN_FORMAT};
 use verbund_model::SiteName;
 use verbund_texts::{Lang, t};
 use verbund_tls::{Alpn, Dialer, LiveIdentity, PeerConnection};
@@ -51,6 +53,7 @@ pub struct Connection {
     sender: SendRequest<Full<Bytes>>,
     /// The reason why the connection broke, if it did.
     fault: watch::Receiver<Option<String>>,
+    knows_hostings: Arc<OnceCell<bool>>,
 }
 
 /// Runs the tasks of a connection until its site is excluded. That also ends its open streams.
@@ -82,6 +85,24 @@ impl Connection {
         let body = Limited::new(response.into_body(), MAX_ANSWER).collect();
         let body = tokio::time::timeout(self.timeout, body).await.ok().and_then(Result::ok);
         Ok(body.map(|body| body.to_bytes()))
+    }
+
+    /// Fails if an answer with these headers is from a daemon that is too old for this client.
+    async fn check_release(&self, headers: &HeaderMap) -> Result<(), ApiError> {
+        // SKEW(0.5): it names no format, and is the first release with this kind.
+        let ask = async || {
+            let path = "/v1/hostings?consistency=stale&limit=1";
+            let request = request(Method::GET, path, &[], Bytes::new())?;
+            Ok(self.clone().send(request, self.timeout).await?.status() != StatusCode::NOT_FOUND)
+        };
+
+        let is_supported = match headers.get(VERBUND_FORMAT) {
+            Some(known) => {
+                known.to_str().ok().and_then(|known| known.parse().ok()) >= Some(MIN_FORMAT)
+            }
+            None => *self.knows_hostings.get_or_try_init(ask).await?,
+        };
+        if is_supported { Ok(()) } else { Err(ApiError::TooOld(self.site.clone())) }
     }
 
     async fn send(
@@ -179,14 +200,22 @@ impl Http {
         let connection = Box::pin(self.connection()).await?;
         let site = connection.site.clone();
 
-        let mut response =
-            match connection.send(request(method, path, headers, body)?, timeout).await {
-                Ok(response) => response,
-                Err(error) => {
-                    self.forget().await;
-                    return Err(error);
-                }
-            };
+        // The answer to a write is its outcome, whoever gives it.
+        let (is_read, request) = (method == Method::GET, request(method, path, headers, body)?);
+        let answer = async {
+            let response = connection.clone().send(request, timeout).await?;
+            if is_read {
+                connection.check_release(response.headers()).await?;
+            }
+            Ok(response)
+        };
+        let mut response = match Box::pin(answer).await {
+            Ok(response) => response,
+            Err(error) => {
+                self.forget().await;
+                return Err(error);
+            }
+        };
         if !response.status().is_success() {
             return Err(self.problem(response).await);
         }
@@ -321,7 +350,8 @@ impl Http {
             }
         });
 
-        let made = Connection { at, site, timeout: self.read_timeout(), sender, fault };
+        let (timeout, knows_hostings) = (self.read_timeout(), Arc::default());
+        let made = Connection { at, site, timeout, sender, fault, knows_hostings };
         if self.identity.is_some() {
             exclusions.ask(&made, (!self.routes.is_own(at)).then_some(&made.site)).await?;
         }
@@ -339,8 +369,8 @@ fn request(
     let mut request = Request::builder()
         .method(method)
         .uri(format!("https://{HOST}{path}"))
-        .header(verbund_api::wire::VERBUND_FORMAT, verbund_machine::FORMAT)
-        .header(ACCEPT, "application/json, */*;q=0.1")
+        .header(VERBUND_FORMAT, FORMAT)
+        .header(ACCEPT, OWN_ACCEPT)
         .header(ACCEPT_LANGUAGE, language);
     for (name, value) in headers {
         request = request.header(name, *value);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use tokio::time::Instant;
 use verbund_lease::Voters;
-use verbund_machine::{OUTAGES, State};
+use verbund_machine::{MIN_FORMAT, State};
 use verbund_model::Command;
 use verbund_model::resource::{MembershipId, Millis, SignedFinding, VoterFinding};
 use verbund_model::view::Kind;
@@ -255,7 +255,9 @@ impl<P: Port> Controller<P> {
     ) -> Option<Millis> {
         let timings = self.port.state().timings().value.timings;
         let (silence, least) = match finding {
-            _ if self.port.state().format() < OUTAGES => return None,
+            // The log would refuse the verdict, so one site that is updated too early would end all
+            // failovers.
+            _ if self.port.state().format() < MIN_FORMAT => return None,
             VoterFinding::Unreachable { site, .. } => {
                 (self.port.silence_of(site)?, timings.unreachable_after)
             }

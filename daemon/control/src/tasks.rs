@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use verbund_lease::{
     ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters,
 };
-use verbund_machine::{STALLED_LOSE_VOTES, State};
+use verbund_machine::{MIN_FORMAT, State};
 use verbund_model::resource::{Cluster, Millis, SignedDirective, VoterFinding};
 use verbund_model::{ClusterName, Hash, KeyId, NodeId, SiteName, SuspensionName, WorkloadName};
 
@@ -120,7 +120,7 @@ fn nodes<'a>(
     };
 
     let is_news = move |(node, stalled): &(&NodeId, &bool)| {
-        state.format() >= STALLED_LOSE_VOTES
+        state.format() >= MIN_FORMAT
             && state.is_stalled(**node) != **stalled
             && (!**stalled || blocks_a_vote(node))
     };

@@ -6,7 +6,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use http_body_util::{BodyExt as _, Full, Limited};
 use hyper::client::conn::http2;
-use hyper::header::DATE;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use serde::Serialize;
@@ -327,7 +326,7 @@ pub async fn offer_rosters(
 ) -> Result<(), JoinError> {
     let mut contact = Contact::connect(dialer, addresses, pinned).await?;
     for roster in rosters {
-        // A refusal counts as an answer: release 0.4 lacks the route.
+        // A refusal counts as an answer, because the node may know the list already.
         contact.send("the list of members", Method::POST, "/join/v1/roster", roster).await?;
     }
     Ok(())
@@ -347,19 +346,7 @@ pub async fn clock_of(
         what: "the time",
         reason: format!("status {} without a time", answer.status()),
     };
-    time_in(&answer).ok_or_else(failed)
-}
-
-/// Returns the time in the body of an answer. An earlier release does not have the route, so only
-/// its `Date` header is left. That header is less reliable: after a clock was set back, hyper
-/// repeats the later date until the clock reaches it.
-fn time_in(answer: &Response<Bytes>) -> Option<Millis> {
-    if answer.status() != StatusCode::NOT_FOUND {
-        return serde_json::from_slice::<Time>(answer.body()).ok().map(|time| time.now);
-    }
-
-    let date = jiff::fmt::rfc2822::parse(answer.headers().get(DATE)?.to_str().ok()?).ok()?;
-    u64::try_from(date.timestamp().as_millisecond()).ok()
+    serde_json::from_slice::<Time>(answer.body()).map(|time| time.now).map_err(|_| failed())
 }
 
 /// Exchanges revocation lists with a member. This needs no client certificate, because each list is
@@ -501,27 +488,5 @@ impl Contact {
             Ok::<_, JoinError>(Response::from_parts(head, body.to_bytes()))
         };
         tokio::time::timeout(EXCHANGE, exchange).await.map_err(|_| failed("timed out".into()))?
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn answer(status: StatusCode, body: &'static str) -> Response<Bytes> {
-        let answer =
-            Response::builder().status(status).header(DATE, "Thu, 01 Jan 1970 01:00:00 GMT");
-        answer.body(Bytes::from(body)).unwrap()
-    }
-
-    #[test]
-    fn time_comes_from_the_body() {
-        assert_eq!(time_in(&answer(StatusCode::OK, r#"{"now":1234}"#)), Some(1234));
-        assert_eq!(time_in(&answer(StatusCode::SERVICE_UNAVAILABLE, "")), None);
-    }
-
-    #[test]
-    fn time_of_an_earlier_release_comes_from_the_date_header() {
-        assert_eq!(time_in(&answer(StatusCode::NOT_FOUND, "")), Some(3_600_000));
     }
 }

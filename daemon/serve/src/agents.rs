@@ -16,13 +16,13 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use verbund_agent_core::Desired;
 use verbund_agent_link::{
-    AgentService, AgentServiceError, Certified, Membership, OpenSession, Refusal, RenewalMessage,
-    RenewalMessages, Sessions,
+    AgentService, AgentServiceError, Certified, Membership, NEEDS_UPGRADE, OpenSession, Refusal,
+    RenewalMessage, RenewalMessages, Sessions,
 };
 use verbund_identity::{Envelope, LoginRequest};
 use verbund_keys::SiteKeys;
 use verbund_lease::{Generation, Incarnation, Nonce, Renewal, Voters};
-use verbund_machine::{Held, State};
+use verbund_machine::{Held, MIN_FORMAT, State};
 use verbund_model::resource::{Cluster, MembershipId};
 use verbund_model::{ClusterName, Outcome, SiteName, WorkloadName};
 use verbund_node::{NodeHandle, SubmitError};
@@ -109,6 +109,11 @@ impl SiteAgents {
         known: &BTreeSet<WorkloadName>,
     ) -> Result<Desired, AgentServiceError> {
         let found = self.own(state, cluster)?;
+        // The log would refuse the agent's reports. It keeps its last state, and renews its lease.
+        if state.format() < MIN_FORMAT {
+            return Err(AgentServiceError::Unavailable(NEEDS_UPGRADE.to_owned()));
+        }
+
         let mut copies = self.copies.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(copies.entry(cluster.clone()).or_default().desired(
             state,

@@ -21,7 +21,6 @@ use crate::workload_query::{Inquirer, json};
 /// A node that has sent nothing for this long is not asked.
 const SILENT: Duration = Duration::from_secs(10);
 
-/// Releases up to 0.4 cannot read any of these.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub enum PeerQuery {

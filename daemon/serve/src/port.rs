@@ -46,7 +46,7 @@ pub struct Port {
 
 impl Port {
     pub fn new(started: &Started, config: &Config, inquirer: Inquirer) -> Self {
-        let measurer = inquirer.measurer().clone();
+        let (measurer, agents) = (inquirer.measurer().clone(), inquirer.agents().clone());
         Self {
             inquirer,
             node: started.node.clone(),
@@ -66,6 +66,7 @@ impl Port {
                 trust: started.trust.clone(),
                 volumes: Volumes::default(),
                 measurer,
+                agents,
             },
         }
     }

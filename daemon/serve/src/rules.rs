@@ -20,7 +20,7 @@ use verbund_api::status::Notice;
 use verbund_api::wire::ReportQuery;
 use verbund_config::Config;
 use verbund_identity::sha256;
-use verbund_machine::{RULES, State};
+use verbund_machine::{MIN_FORMAT, State};
 use verbund_model::resource::{Der, Evidence, EvidenceSubject, Millis, Policy};
 use verbund_model::{Command, EvidenceName, SiteName, WorkloadName};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
@@ -104,6 +104,11 @@ impl Measurer {
 
     /// Measures what is due, scans images, renews evidence, and tells workloads. Never returns.
     pub async fn run(self) {
+        // The log would refuse the results.
+        while self.0.node.read_stale().0.format() < MIN_FORMAT {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+
         let measuring = async {
             loop {
                 tokio::time::sleep(POLL_INTERVAL).await;
@@ -270,7 +275,7 @@ impl Measurer {
         let old = state.evidence_of(&subject).into_iter().find(|evidence| evidence.kind == kind);
         // Evidence is never shortened. Otherwise nodes with different settings would take turns.
         let is_fresh = |old: &Evidence| valid_until < old.valid_until + self.0.valid / RENEWALS;
-        if report.obstacles() > 0 || state.format() < RULES || old.is_some_and(is_fresh) {
+        if report.obstacles() > 0 || old.is_some_and(is_fresh) {
             return Ok(());
         }
 

@@ -9,12 +9,14 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use verbund_agent_link::Questions;
 use verbund_api::status::{
     Disk, FederationRef, Loss, NodeStatus, Notice, Role, SiteStatus, Status,
 };
 use verbund_identity::{Subject, TrustDomain};
 use verbund_keys::SiteKeys;
 use verbund_machine::{Reader, State, VoterWarning};
+use verbund_model::ClusterName;
 use verbund_model::resource::{Millis, Schutzbedarf};
 use verbund_model::{NodeId, SiteName};
 use verbund_node::{Alarm, Clock as _, NodeHandle, RaisedAlarm, SystemClock};
@@ -53,6 +55,7 @@ pub struct About {
     pub trust: Arc<Trust>,
     pub volumes: Volumes,
     pub measurer: Measurer,
+    pub agents: Questions,
 }
 
 /// A site that was found lost within this time after its admission, in milliseconds, had not been
@@ -145,6 +148,7 @@ pub async fn status(node: &NodeHandle, about: &About, reader: &Reader) -> Status
                     .iter()
                     .filter_map(|delivery| delivery.warning(newest_record(node), now)),
             )
+            .chain(about.agents.too_old().iter().map(|cluster| too_old(cluster, now)))
             .chain(about.names.warnings())
             .chain(about.measurer.warnings())
             .chain(of_coordinators.warnings)
@@ -163,6 +167,13 @@ pub async fn status(node: &NodeHandle, about: &About, reader: &Reader) -> Status
             .chain(of_coordinators.alarms)
             .collect(),
     }
+}
+
+/// Warns of an agent that this daemon refuses. Its reports and its lease would not show that.
+fn too_old(cluster: &ClusterName, now: Millis) -> Notice {
+    notice("agent-too-old", now, Some(format!("cluster {cluster}")), || {
+        t!("problem-agent-too-old", cluster = cluster.as_str(), version = env!("CARGO_PKG_VERSION"))
+    })
 }
 
 /// Returns the index of this node's newest audit record.

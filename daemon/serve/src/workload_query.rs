@@ -150,6 +150,10 @@ impl Inquirer {
         &self.0.measurer
     }
 
+    pub fn agents(&self) -> &Questions {
+        &self.0.questions
+    }
+
     /// Asks every node which log formats it knows.
     pub async fn formats(&self) -> Formats {
         let state = self.0.node.read_stale().0;
@@ -170,11 +174,7 @@ impl Inquirer {
     }
 
     async fn format_of(&self, node: NodeId, question: Bytes) -> Option<u32> {
-        match self.0.node.inquire(node, question).await {
-            Ok(answer) => serde_json::from_slice(&answer).ok(),
-            // Older releases know only the first format.
-            Err(error) => error.is_unreadable.then_some(1),
-        }
+        serde_json::from_slice(&self.0.node.inquire(node, question).await.ok()?).ok()
     }
 
     async fn copy(
@@ -249,7 +249,7 @@ impl Inquirer {
     ) -> Result<T, NoAnswer> {
         let unreachable = |reason: String| NoAnswer::Unreachable { reason };
         let answer = self.0.node.inquire(node, question).await.map_err(|error| {
-            // Only an older release cannot read the question.
+            // Only a node that is not updated yet cannot read the question.
             if error.is_unreadable { NoAnswer::Older } else { unreachable(error.to_string()) }
         })?;
         let said: Result<Said<T>, _> = serde_json::from_slice(&answer);

@@ -69,6 +69,7 @@ pub struct Genesis {
     pub policy: Document,
     /// The first timings. Absent in documents of earlier releases, whose federations begin with the
     /// profile `quick`.
+    // STORED: older_federation_stays_quick_after_an_upgrade
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timings: Option<Timings>,
     /// The first organisation.

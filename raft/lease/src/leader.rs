@@ -85,8 +85,7 @@ impl LeaseFacts<'_> {
         let refused =
             voters().filter_map(|voter| self.expired_at(voter)).any(|expiry| expiry.refused);
 
-        // Voters of older releases do not report. For them, the leader's own observation is the
-        // best guess.
+        // For a voter without a recent report, the leader's own observation is the best guess.
         let silent = self.asked.is_none_or(|age| age >= self.hold);
         let would_confirm = |voter: &NodeId| {
             self.report(*voter).map_or(silent, |_| self.expired_at(*voter).is_some())

@@ -8,13 +8,13 @@ use std::borrow::Cow;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
-    KeyOwner, Millis, RegisteredKey, RoleBinding, SignIn, User, UserRole, Workload,
+    KeyOwner, Millis, RegisteredKey, RoleBinding, SignIn, User, UserRole,
 };
 use verbund_model::view::Kind;
 use verbund_model::{Command, KeyId, OrgName, Refusal, UserId, WorkloadName, WrittenResource};
 
 use crate::authority::{Needed, Scope};
-use crate::command::{check_lent_fields, form, is_about_vulnerability};
+use crate::command::{form, is_about_vulnerability};
 use crate::command_context::{CommandContext, conflict, invalid, within};
 use crate::format::{LISTED_RELEASES, SHARES_OF_SIGN_INS};
 use crate::limits::{
@@ -199,37 +199,6 @@ impl State {
             | C::DeleteSecret { workload, .. } => self.check_lent_workload(key, workload),
             C::UploadBundle(part) => self.check_lent_workload(key, &part.workload),
             _ => self.check_personal(key),
-        }
-    }
-
-    /// Fails if a sign-in would change a workload's customer or requirements, or close an incident
-    /// about a vulnerability, in a format whose replicas still accept that. A node asks this before
-    /// it submits a command. Apply must not.
-    pub fn check_lending_early(&self, key: &KeyId, command: &Command) -> Result<(), Refusal> {
-        if self.format() >= LISTED_RELEASES || self.sign_in(key).is_none() {
-            return Ok(());
-        }
-
-        // Apply refuses the workloads that the sign-in does not name, with the better reason.
-        let lent = |name: &WorkloadName| {
-            let old = self.workload(name).map(|held| &held.value);
-            old.filter(|_| self.check_lent_workload(key, name).is_ok())
-        };
-        match command {
-            Command::CloseIncident { name } if is_about_vulnerability(name) => {
-                self.check_personal(key)
-            }
-            Command::DeleteWorkload { name } => {
-                lent(name).map_or(Ok(()), |old| check_lent_fields(old, None, self.format()))
-            }
-            Command::ApplyWorkload { name, customer, spec, .. } => {
-                lent(name).map_or(Ok(()), |old| {
-                    let (customer, spec) = (customer.clone(), spec.clone());
-                    let new = Workload { customer, spec, ..old.clone() };
-                    check_lent_fields(old, Some(&new), self.format())
-                })
-            }
-            _ => Ok(()),
         }
     }
 

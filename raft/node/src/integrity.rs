@@ -202,7 +202,7 @@ impl HeadTracker {
             .chain([known_heads.want_own(peer)])
             .collect();
 
-        let heads = known_heads.for_request(peer, turn);
+        let heads = known_heads.for_request(turn);
         drop(known_heads);
         proto::HeadsMessage { wanted, ..self.message(heads) }
     }
@@ -234,6 +234,7 @@ impl HeadTracker {
             unheld: self.held_leases.report(),
             wanted: Vec::new(),
             asks: true,
+            format: self.local.known_format(),
             may_skip: false,
         };
         #[cfg(feature = "tamper")]
@@ -246,6 +247,7 @@ impl HeadTracker {
         if let Some(head) = self.local.tamper.other_head(self.ring.newest()) {
             message.own = self.sign(head).iter().map(proto::json).collect();
         }
+        message.asks &= message.format >= verbund_machine::MIN_FORMAT;
         message
     }
 
@@ -256,7 +258,6 @@ impl HeadTracker {
 
         let mut known_heads = self.known_heads();
         known_heads.heard.insert(from, (Instant::now(), message.members));
-        known_heads.asks.insert(from, message.asks);
         known_heads.leader_contact.note(from, message.hears_no_leader, Instant::now());
         if message.low_disk {
             let since = self.local.clock.now();

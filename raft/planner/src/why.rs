@@ -78,7 +78,7 @@ fn tried(
         reasons: of(*rule),
     };
     let site = workspace.inventory.site_of(cluster)?;
-    // Clients of earlier releases do not know these rules.
+    // These rules would only lengthen the list where they do not apply.
     let is_shown = |rule: &&Rule| match rule {
         Rule::DvsCluster | Rule::DvsSite => seek.subject.measured.is_some(),
         Rule::Hosting | Rule::Stopped | Rule::Share => {

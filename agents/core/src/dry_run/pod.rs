@@ -74,7 +74,7 @@ impl TriedObject {
         let untried = match outcome {
             TryOutcome::Untried { reason } => reason,
             TryOutcome::Refused { reason } if reason.contains("Verbund has fenced") => {
-                "the cluster has the admission.yaml of an earlier release".to_owned()
+                "the cluster's admission.yaml is outdated; apply that of this agent".to_owned()
             }
             TryOutcome::Refused { reason } if !is_quota(&reason) => {
                 self.outcome = TryOutcome::Refused { reason };

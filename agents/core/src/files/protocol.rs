@@ -57,8 +57,8 @@ pub enum Side {
         /// The milliseconds without a connection after which it gives up.
         idle_limit: u64,
     },
-    /// Like `Receiver`, but pulls only snapshots and the last pass of a move. Earlier releases
-    /// cannot read this task, so they never copy the files of a running database instead.
+    /// Like `Receiver`, but pulls only snapshots and the last pass of a move. It is a task of
+    /// its own, so that a program that does not know it never copies a running database instead.
     SnapshotReceiver {
         source: Option<Address>,
         /// The pause between two looks for a snapshot, in milliseconds.

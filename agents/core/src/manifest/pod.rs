@@ -47,6 +47,7 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, rules: &Rules<'_>, faults: &mu
 
 /// Returns the problem if an agent refuses a violation itself. It leaves the others to the API
 /// server, because it must keep running the workloads that release 0.4 accepted.
+// STORED: agent_accepts_the_pods_that_release_0_4_accepted
 fn refusal(violation: &Violation) -> Option<Problem> {
     let found = violation.found.clone().filter(|_| violation.is_certain())?;
     match violation.check {
@@ -107,6 +108,7 @@ fn judge_guarded(
                 let path = mount["mountPath"].as_str().unwrap_or_default().trim_end_matches('/');
                 // A second mount could replace the guard. Release 0.4 accepted one, and knew only
                 // `restricted`.
+                // STORED: agent_accepts_the_pods_that_release_0_4_accepted
                 let is_second = mount["name"] == names::GUARD && level != Some(Level::Restricted);
                 if is_second
                     || path == names::GUARD_FOLDER

@@ -3,7 +3,6 @@ use serde_json::json;
 use super::*;
 use crate::desired::{DesiredCopy, DesiredRole};
 use crate::manifest::{self, Unfit};
-use crate::older::protect;
 use crate::samples::{ClusterFixture, GUARDED, PARALLEL, copy, deployment};
 
 /// Returns a Deployment that meets `restricted`, with these changes below its pod's `spec`.
@@ -116,14 +115,4 @@ fn root_cannot_mount_the_volume_of_the_guard() {
     };
     assert!(mounting(crate::names::GUARD).is_err());
     assert_eq!(mounting("data"), Ok(()));
-}
-
-#[test]
-fn older_agent_gets_no_level_and_changes_nothing() {
-    let older = protect(&at(Level::Baseline, &deployment())).unwrap();
-    assert!(!serde_json::to_string(&older).unwrap().contains("\"podSecurity\""));
-    let reason = read(&older).unwrap_err().to_string();
-    assert!(reason.contains("too old for requirements.podSecurity"), "{reason}");
-
-    assert_eq!(read(&protect(&at(Level::Restricted, &deployment())).unwrap()), Ok(()));
 }

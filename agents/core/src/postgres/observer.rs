@@ -68,13 +68,10 @@ impl Observer {
         if copy.role == DesiredRole::Active && log.serving {
             reports.extend(change_of_standby(wanted, log, seen, state));
         }
-        let measurements = match (&wanted.measuring, sample) {
-            (Some(measuring), Some(sample)) if log.serving => {
-                of_primary(wanted, measuring, log, seen, sample)
-            }
-            (Some(measuring), _) if is_standby => {
-                [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)]
-            }
+        let measuring = &wanted.measuring;
+        let measurements = match sample {
+            Some(sample) if log.serving => of_primary(wanted, measuring, log, seen, sample),
+            _ if is_standby => [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)],
             _ => [None, None],
         };
         reports.extend(measurements.into_iter().flatten().map(DatabaseReport::Measured));
@@ -113,12 +110,11 @@ fn change_of_standby(
     seen: &Seen,
     tracked: Option<ReplicaState>,
 ) -> Option<DatabaseReport> {
-    let (round, measuring) = (log.round, wanted.measuring.as_ref());
+    let round = log.round;
     let change_to = |state| DatabaseReport::Standby { round, state };
 
     if seen.needs_upgrade {
-        let is_proof =
-            measuring.is_some() && seen.sample.is_some_and(|sample| sample.flushed.is_some());
+        let is_proof = seen.sample.is_some_and(|sample| sample.flushed.is_some());
         let upgrading = DatabaseReport::Measured(Measurement::Upgrading { round });
         return log
             .follower()
@@ -127,8 +123,7 @@ fn change_of_standby(
 
     // Waiting commits keep their connections, so no sample may ever come again. Without news of the
     // standby, assume the worst.
-    if seen.is_full && log.state.is_synchronous() && measuring.is_none_or(Measuring::doubts_standby)
-    {
+    if seen.is_full && log.state.is_synchronous() && wanted.measuring.doubts_standby() {
         return Some(change_to(ReplicaState::Detached));
     }
     tracked.map(change_to)

@@ -57,7 +57,7 @@ impl Database<'_> {
     fn may_lack_room_for_wal(&self) -> bool {
         let has_default =
             self.live.as_deref().map(|live| *wal_keep_size(live) == format!("{DEFAULT_WAL_MIB}MB"));
-        let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
+        let check = self.wanted.measuring.check.as_ref();
         let primary_has_more =
             !self.is_primary() && check.is_some_and(|check| check.has_own_wal_size);
 

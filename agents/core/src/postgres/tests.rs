@@ -109,7 +109,7 @@ const END: WalEnd = WalEnd { major: 17, timeline: 1, position: 10 };
 fn observed(
     here: &str,
     state: ReplicaState,
-    measuring: Option<Measuring>,
+    measuring: Measuring,
     seen: &Seen,
 ) -> Vec<DatabaseReport> {
     let role = if here == "a" { DesiredRole::Active } else { DesiredRole::Standby };
@@ -138,8 +138,8 @@ fn full_primary_detaches_its_standby_unless_that_keeps_up() {
     let (full, fine) = (Seen { is_full: true, ..Seen::default() }, measuring(Lag::Small, None));
     let silent = Measuring { standby_has_lease: false, ..fine.clone() };
 
-    assert_eq!(observed("a", Current, Some(fine), &full), []);
-    for news in [Some(measuring(Lag::Since(1), None)), Some(silent), None] {
+    assert_eq!(observed("a", Current, fine, &full), []);
+    for news in [measuring(Lag::Since(1), None), silent] {
         assert_eq!(
             observed("a", Current, news.clone(), &full),
             [DatabaseReport::Standby { round: ROUND, state: Detached }]
@@ -154,12 +154,12 @@ fn full_primary_detaches_its_standby_unless_that_keeps_up() {
 
 #[test]
 fn primary_compares_only_after_its_upgrade() {
-    let asked = Some(measuring(Lag::Unknown, Some(Stuck { end: END, contained: None, proofs: 0 })));
+    let asked = measuring(Lag::Unknown, Some(Stuck { end: END, contained: None, proofs: 0 }));
     let sample = sample(10, Some(10), None).map(|sample| Sample { end: Some(END), ..sample });
     let before = Seen { sample, needs_upgrade: true, ..Seen::default() };
 
     let upgrading = DatabaseReport::Measured(Measurement::Upgrading { round: ROUND });
-    assert_eq!(observed("a", Current, Some(measuring(Lag::Small, None)), &before), [upgrading]);
+    assert_eq!(observed("a", Current, measuring(Lag::Small, None), &before), [upgrading]);
     assert_eq!(observed("a", Detached, asked.clone(), &before), []);
 
     let compared = DatabaseReport::Measured(Measurement::Compared {
@@ -180,14 +180,13 @@ fn standby_reports_once_that_it_is_stuck() {
         hopeless: true,
         ..Seen::default()
     };
-    let report = |stuck| observed("b", Detached, Some(measuring(Lag::Unknown, stuck)), &seen);
+    let report = |stuck| observed("b", Detached, measuring(Lag::Unknown, stuck), &seen);
 
     assert_eq!(
         report(None),
         [DatabaseReport::Measured(Measurement::Stuck { round: ROUND, end: END })]
     );
     assert_eq!(report(Some(Stuck { end: END, contained: None, proofs: 0 })), []);
-    assert_eq!(observed("b", Detached, None, &seen), [], "log format 6 has no such report");
 }
 
 #[test]

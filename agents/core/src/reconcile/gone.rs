@@ -33,7 +33,7 @@ impl Work<'_> {
 
         let marked = facts.map(|facts| {
             // The name may be free, so the namespace itself must keep other organisations out.
-            if is_unknown || copy.epoch == 0 || !copy.names_owner() {
+            if is_unknown || copy.epoch == 0 {
                 return Facts { orphan: true, ..facts.clone() };
             }
             // The workload may have been handed over since the namespace was last written.

@@ -246,7 +246,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         database: None,
         data: None,
         amounts: Amounts {

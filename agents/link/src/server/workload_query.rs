@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -13,10 +13,13 @@ use verbund_agent_core::{AgentAnswer, Question};
 use verbund_model::ClusterName;
 use verbund_rules::{Measurement, MeasurementOrder};
 
-use crate::message::{AgentTask, LARGE, MEASURE};
+use crate::message::{AgentTask, MEASURE};
 use crate::proto::{AskQuestion, AskReply, ask_reply};
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// How long a refused agent counts as connected. It asks again every two seconds.
+const TOO_OLD_FOR: Duration = Duration::from_secs(10);
 
 /// The reason why a question was not answered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -26,7 +29,7 @@ pub enum QueryError {
     /// The agent did not answer in time, or disconnected.
     #[error("the agent of cluster {0} did not answer")]
     Silent(ClusterName),
-    /// The agent has an older release, which does not support the question.
+    /// The agent does not support the question.
     #[error("the agent of cluster {0} is too old for this request; update it")]
     Older(ClusterName),
     #[error("the agent of cluster {cluster} cannot answer: {reason}")]
@@ -40,6 +43,8 @@ struct Inner {
     calls: BTreeMap<ClusterName, Call>,
     waiting: HashMap<u64, (ClusterName, Waiting)>,
     count: u64,
+    /// When each cluster's agent was last refused as too old.
+    too_old: BTreeMap<ClusterName, Instant>,
 }
 
 /// The newest call that a cluster's agent has opened.
@@ -101,6 +106,18 @@ impl Questions {
         self.inner().calls.contains_key(cluster)
     }
 
+    /// Returns the clusters whose agents were just refused as too old.
+    #[must_use]
+    pub fn too_old(&self) -> Vec<ClusterName> {
+        let too_old = &mut self.inner().too_old;
+        too_old.retain(|_, refused| refused.elapsed() < TOO_OLD_FOR);
+        too_old.keys().cloned().collect()
+    }
+
+    pub(crate) fn note_too_old(&self, cluster: &ClusterName) {
+        self.inner().too_old.insert(cluster.clone(), Instant::now());
+    }
+
     async fn call<T: DeserializeOwned>(
         &self,
         cluster: &ClusterName,
@@ -115,9 +132,8 @@ impl Questions {
             let mut inner = self.inner();
             let call =
                 inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
-            // An older agent would end the call, and so all other questions.
-            let is_too_large = bytes.len() + 1024 > 1 << 20 && !call.understands(LARGE);
-            if is_too_large || !call.understands(name) {
+            // The agent would end the call, and so all other questions.
+            if !call.understands(name) {
                 return Err(QueryError::Older(cluster.clone()));
             }
 

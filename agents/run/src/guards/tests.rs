@@ -39,7 +39,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         database: None,
         data: None,
         amounts: Amounts::default(),

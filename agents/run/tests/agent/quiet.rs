@@ -14,10 +14,9 @@ const STEP: Duration = Duration::from_secs(60);
 /// The steps in a day, until the scripted session ends.
 const DAY: u32 = 23 * 60 + 30;
 
-async fn started(takes_updates: bool) -> Fixture {
+async fn started() -> Fixture {
     let fixture = Fixture::new();
     fixture.change(|desired| {
-        desired.takes_updates = takes_updates;
         desired.lease.iter_mut().for_each(|lease| lease.length = 200_000);
     });
     let kind = |number| format!("CustomResource{number}");
@@ -53,7 +52,7 @@ async fn request(fixture: &Fixture, cpu_millis: u64) {
 
 #[tokio::test(start_paused = true)]
 async fn quiet_cluster_writes_less_than_five_kilobytes_a_day() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     let start = bytes(&fixture);
     assert!(start > 14_000, "the observation must have a real size, not {start} bytes");
 
@@ -64,16 +63,8 @@ async fn quiet_cluster_writes_less_than_five_kilobytes_a_day() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn earlier_log_gets_the_whole_observation_every_five_minutes() {
-    let fixture = started(false).await;
-    sleep(30 * STEP).await;
-    let is_whole = |command: &&Command| matches!(command, Command::Observe { .. });
-    assert_eq!(fixture.commands().iter().filter(is_whole).count(), 7);
-}
-
-#[tokio::test(start_paused = true)]
 async fn agent_without_a_lease_reports_every_five_minutes() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     fixture.close_lease();
     let before = fixture.commands().len();
     sleep(30 * STEP).await;
@@ -83,7 +74,7 @@ async fn agent_without_a_lease_reports_every_five_minutes() {
 #[tokio::test(start_paused = true)]
 #[ignore = "system: make test-system"]
 async fn changing_pods_write_little_and_never_hide_a_lack_of_room() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     let (start, mut random) = (bytes(&fixture), 1_u64);
 
     for _ in 0..DAY {
@@ -104,7 +95,7 @@ async fn changing_pods_write_little_and_never_hide_a_lack_of_room() {
 
 #[tokio::test(start_paused = true)]
 async fn minor_change_waits_an_hour_at_most() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     for cpu in 1..=100 {
         request(&fixture, cpu).await;
     }
@@ -116,7 +107,7 @@ async fn minor_change_waits_an_hour_at_most() {
 
 #[tokio::test(start_paused = true)]
 async fn small_loss_is_reported_at_once_if_copies_fill_the_cluster() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     for cpu in (1..=100).chain([2_000]) {
         request(&fixture, cpu).await;
     }
@@ -132,7 +123,7 @@ async fn small_loss_is_reported_at_once_if_copies_fill_the_cluster() {
 
 #[tokio::test(start_paused = true)]
 async fn lost_kinds_and_a_failed_api_server_are_reported_at_once() {
-    let fixture = started(true).await;
+    let fixture = started().await;
     sleep(10 * STEP).await;
 
     fixture.cluster.reshape(|shape| shape.kinds.clear());

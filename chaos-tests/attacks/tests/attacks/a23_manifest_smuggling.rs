@@ -82,7 +82,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         database: None,
         data: None,
         amounts: Amounts::default(),

@@ -85,8 +85,7 @@ pub fn parameters() -> Value {
             \"3.14\"."),
         "IfMatch": header("If-Match", "Optional; must equal the envelope's precondition: a version in quotes, or *."),
         "IfAbsent": header("If-None-Match", "Optional; must be *, and the envelope's precondition must be \"absent\"."),
-        "KnownFormat": header("Verbund-Format", "The newest log format that the caller knows. Unless it is 8 or more, \
-            directives that order a repair are left out."),
+        "KnownFormat": header("Verbund-Format", "Optional; the newest log format that the caller knows."),
         "LastEventId": header("Last-Event-ID", "The id of the last received event; takes precedence over `from`."),
     })
 }

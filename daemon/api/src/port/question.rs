@@ -35,7 +35,7 @@ pub enum NoAnswer {
     NotConnected,
     /// The agent did not answer in time.
     Silent,
-    /// The cluster's agent, or every daemon of its site, runs an older release that does not know
+    /// The cluster's agent, or every daemon of its site, is not updated yet, and does not know
     /// the question.
     Older,
     /// The agent could not answer the question.

@@ -218,7 +218,7 @@ pub async fn pods<F: Federation>(
 pub struct DataQuery {
     /// Returns only results from this cluster.
     cluster: Option<ClusterName>,
-    /// Whether to add the `usage` of each object. Agents before release 0.5 then do not answer.
+    /// Whether to add the `usage` of each object.
     #[serde(default)]
     usage: bool,
 }

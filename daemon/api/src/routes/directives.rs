@@ -27,7 +27,6 @@ use crate::body::{collect, expect_type, json, query};
 use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
-use crate::known_format::KnownFormat;
 use crate::layer::Instance;
 use crate::port::{
     Consistency, DirectiveView, Drawn, Federation, LogEndView, Question, WantedExclusion,
@@ -175,10 +174,9 @@ pub fn describe_list(to: &mut Description) {
 pub async fn list<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
-    known: KnownFormat,
 ) -> Result<Response, Problem> {
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
-    Ok((marks, Json(known.filter(service.federation.directives()))).into_response())
+    Ok((marks, Json(service.federation.directives())).into_response())
 }
 
 pub fn describe_get(to: &mut Description) {
@@ -241,7 +239,6 @@ pub async fn watch<F: Federation>(
     Extension(language): Extension<Lang>,
     Extension(instance): Extension<Instance>,
     caller: Caller,
-    known: KnownFormat,
 ) -> Result<Response, Problem> {
     let reader = reader_name(&caller)?.clone();
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
@@ -257,7 +254,7 @@ pub async fn watch<F: Federation>(
             let mut live = live?;
             match live.next().await {
                 Ok(changed) => Some((
-                    known.filter(changed).iter().map(|view| message("directive", view)).collect(),
+                    changed.iter().map(|view| message("directive", view)).collect(),
                     Some(live),
                 )),
                 Err(problem) => {

@@ -21,7 +21,6 @@ use crate::caller::Caller;
 use crate::conditional::{etag, tagged};
 use crate::description::{Description, MARKS, schema};
 use crate::fields::Fields;
-use crate::known_format::KnownFormat;
 use crate::page::{Continue, DEFAULT_LIMIT, MAX_LIMIT};
 use crate::port::{Among, Consistency, Detail, Federation, Needs, ReadState};
 use crate::problem::{Problem, ProblemKind};
@@ -234,7 +233,6 @@ fn describe_any(to: &mut Description) {
 pub async fn list<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
-    known: KnownFormat,
     headers: HeaderMap,
     path: Result<Path<String>, PathRejection>,
     parsed: Result<Query<ListQuery>, QueryRejection>,
@@ -250,19 +248,18 @@ pub async fn list<F: Federation>(
     let reading = service.read_for(&caller, asked.consistency).await?;
     let state = &reading.view.state;
     // At one index, a request always has the same answer, so the index is a strong tag.
-    let variant = if kind == Kind::Directive && known.has_repairs() { "-repairs" } else { "" };
-    let tag = etag(format_args!("{}{variant}", state.index()));
+    let tag = etag(state.index());
     if crate::conditional::is_known(&headers, &tag) {
         return Ok(tagged(&headers, tag, reading.headers(), ()));
     }
 
-    let page = page(&**state, (kind, known), after, limit, (selector.as_ref(), fields.as_ref()));
+    let page = page(&**state, kind, after, limit, (selector.as_ref(), fields.as_ref()));
     Ok(tagged(&headers, tag, reading.headers(), Json(page)))
 }
 
 fn page(
     state: &dyn ReadState,
-    (kind, known): (Kind, KnownFormat),
+    kind: Kind,
     mut after: Option<String>,
     limit: usize,
     (selector, fields): (Option<&Selector>, Option<&Fields>),
@@ -289,8 +286,7 @@ fn page(
                 break;
             }
             let listed = whole(&resource);
-            if known.covers(&resource) && selector.is_none_or(|selector| selector.matches(&listed))
-            {
+            if selector.is_none_or(|selector| selector.matches(&listed)) {
                 let complete = (sends_manifests && !lists_manifests)
                     .then(|| state.get(kind, &resource.metadata.name));
                 items.push(selected(complete.flatten().as_ref().map_or(listed, whole), fields));

@@ -6,8 +6,6 @@ use axum::Json;
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{Path, Query, State};
 use axum::response::{IntoResponse, Response};
-use http::HeaderMap;
-use http::header::ACCEPT;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use verbund_model::KeyId;
@@ -30,10 +28,6 @@ pub struct SessionQuery {
     consistency: Consistency,
 }
 
-/// The `Accept` header of commands of the first release. They reject answers with unknown fields,
-/// and `now` was added later.
-const FIRST_COMMANDS: &str = "application/json, */*;q=0.1";
-
 pub fn describe(to: &mut Description) {
     to.get(
         "/v1/sessions/{key}",
@@ -54,7 +48,6 @@ pub fn describe(to: &mut Description) {
 pub async fn session<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
-    headers: HeaderMap,
     path: Result<Path<String>, PathRejection>,
     parsed: Result<Query<SessionQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
@@ -74,10 +67,7 @@ pub async fn session<F: Federation>(
         federation: state.federation(),
         generation: state.generation(),
         time: state.time(),
-        now: headers
-            .get(ACCEPT)
-            .is_none_or(|accepted| accepted != FIRST_COMMANDS)
-            .then(|| service.federation.now()),
+        now: Some(service.federation.now()),
         key,
         session: state.session(&key),
     };

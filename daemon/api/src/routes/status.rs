@@ -4,27 +4,15 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, State};
+use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use schemars::JsonSchema;
-use serde::Deserialize;
 
-use crate::body::query;
 use crate::caller::Caller;
 use crate::description::Description;
 use crate::port::{Consistency, Federation, Reader};
 use crate::problem::{Problem, ProblemKind};
 use crate::service::Service;
 use crate::status::Status;
-
-/// The query for the status.
-#[derive(Debug, Deserialize, JsonSchema)]
-pub struct StatusQuery {
-    /// Whether the answer contains `delayUs` for each node.
-    #[serde(default)]
-    delays: bool,
-}
 
 pub fn describe(to: &mut Description) {
     to.get(
@@ -34,7 +22,6 @@ pub fn describe(to: &mut Description) {
         "Returns the status of the federation and of this node.",
     )
     .more_for_users()
-    .query::<StatusQuery>()
     .problems(&[ProblemKind::Stopping, ProblemKind::Timeout])
     .answers::<Status>(
         200,
@@ -47,9 +34,7 @@ pub fn describe(to: &mut Description) {
 pub async fn status<F: Federation>(
     State(service): State<Arc<Service<F>>>,
     caller: Caller,
-    parsed: Result<Query<StatusQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
-    let wanted = query(parsed)?;
     let reader = match &caller {
         Caller::Anonymous | Caller::Other(_) => None,
         Caller::User(_) => match service.read_for(&caller, Consistency::Stale).await {
@@ -63,7 +48,6 @@ pub async fn status<F: Federation>(
 
     let status = service.federation.status(reader.as_ref().unwrap_or(&Reader::Nobody));
     let status = service.in_time(status).await.ok_or_else(Problem::timeout)?;
-    let status = if wanted.delays { status } else { status.without_delays() };
     Ok(match reader {
         Some(_) => Json(status).into_response(),
         None => Json(status.public()).into_response(),

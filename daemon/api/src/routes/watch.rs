@@ -28,7 +28,6 @@ use crate::body::{bad_query, query};
 use crate::caller::Caller;
 use crate::description::{Description, MARKS};
 use crate::gate::StreamPlace;
-use crate::known_format::KnownFormat;
 use crate::layer::Instance;
 use crate::port::{
     Among, Consistency, Detail, Federation, ReadState, WatchItem, WatchResult, Watched,
@@ -36,7 +35,7 @@ use crate::port::{
 use crate::position::Position;
 use crate::problem::{Problem, ProblemDocument, ProblemKind};
 use crate::service::{Service, check_reader, reader_name};
-use crate::wire::{Bookmark, Omit, watched_by_default};
+use crate::wire::{Bookmark, Omit};
 
 /// Number of resources of a snapshot that are read together.
 const PAGE: usize = 256;
@@ -48,7 +47,7 @@ const LATEST_CLOSED: usize = 20;
 #[serde(deny_unknown_fields)]
 pub struct WatchQuery {
     /// Comma-separated plural names of kinds, such as `sites,catalogue`. Without it, the watch
-    /// covers all kinds but absences of nodes.
+    /// covers all kinds.
     kinds: Option<String>,
     /// Position after which the watch begins: an index, `index.part`, or `now`. Without it, the
     /// watch begins with a snapshot of the whole state.
@@ -95,7 +94,6 @@ pub async fn watch<F: Federation>(
     Extension(language): Extension<Lang>,
     Extension(instance): Extension<Instance>,
     caller: Caller,
-    known: KnownFormat,
     headers: HeaderMap,
     parsed: Result<Query<WatchQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
@@ -122,15 +120,9 @@ pub async fn watch<F: Federation>(
     let watched = Watched { from, kinds: kinds.clone(), detail, key: reading.key };
     let changes =
         service.in_time(service.federation.watch(watched)).await.ok_or_else(Problem::timeout)??;
-    let is_known = move |item: &WatchResult| match item {
-        Ok(WatchItem::Event(event)) => known.covers(&event.resource),
-        _ => true,
-    };
-    let changes = changes.filter(move |item| ready(is_known(item))).boxed();
 
     let head = match begin {
         Begin::Snapshot => snapshot(Arc::clone(&reading.view.state), parts(&kinds, &omit), detail)
-            .filter(move |resource| ready(known.covers(resource)))
             .map(|resource| message("resource", &resource))
             .chain(bookmark_once(index, true))
             .boxed(),
@@ -146,7 +138,7 @@ pub async fn watch<F: Federation>(
 }
 
 fn kinds(asked: Option<&str>) -> Result<Vec<Kind>, Problem> {
-    let Some(asked) = asked else { return Ok(watched_by_default().collect()) };
+    let Some(asked) = asked else { return Ok(Kind::ALL.to_vec()) };
     let find = |text: &str| Kind::ALL.iter().find(|k| k.plural() == text).copied();
     let found: Option<Vec<Kind>> = asked.split(',').take(64).map(find).collect();
     let mut found = found.ok_or_else(|| {

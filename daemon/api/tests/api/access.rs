@@ -59,11 +59,20 @@ async fn only_users_get_the_full_status() {
         serde_json::from_slice::<verbund_api::Status>(&full.body).unwrap(),
         crate::memory::status()
     );
-    let full = client.get("/v1/status").await;
-    assert!(
-        !String::from_utf8_lossy(&full.body).contains("delay"),
-        "programs of the first release reject unknown fields"
-    );
+}
+
+#[tokio::test]
+async fn only_our_own_old_clients_are_refused() {
+    let (client, own) = (Client::new(), ("accept", verbund_api::wire::OWN_ACCEPT));
+
+    for old in [&[own][..], &[own, ("verbund-format", "7")]] {
+        let answer = client.get_with("/v1/sites", old).await;
+        answer.problem("bad-header");
+        assert!(answer.json()["detail"].as_str().unwrap().contains(env!("CARGO_PKG_VERSION")));
+    }
+    for other in [&[][..], &[("verbund-format", "7")], &[own, ("verbund-format", "8")]] {
+        assert_eq!(client.get_with("/v1/sites", other).await.status, 200);
+    }
 }
 
 #[tokio::test]

@@ -245,36 +245,18 @@ async fn watch_sends_all_directives_then_changes() {
 }
 
 #[tokio::test]
-async fn live_repair_is_listed_only_for_callers_that_know_its_format() {
+async fn live_repair_is_listed_for_every_caller() {
     let client = Client::new();
     let repair = DirectiveView { order: waiver(federation_id()).order, ..held(1) };
     client.memory.directives.send_replace(vec![repair, held(2)]);
 
-    for (headers, first) in [(&[][..], 2), (&[("verbund-format", "8")][..], 1)] {
+    for headers in [&[][..], &[("verbund-format", "8")]] {
         let list = client.get_with("/v1/directives/live", headers).await.json();
-        assert_eq!(list[0]["number"], first);
+        assert_eq!(list[0]["number"], 1);
 
         let path = "/v1/directives/live/watch";
         let watch = request(Method::GET, path, client.user.caller(), headers, Body::empty());
         let mut body = client.send(watch).await.into_body().into_data_stream();
-        assert_eq!(next(&mut body).await["number"], first);
+        assert_eq!(next(&mut body).await["number"], 1);
     }
-}
-
-#[tokio::test]
-async fn format_that_is_not_a_number_is_refused() {
-    let client = Client::new();
-
-    for path in ["/v1/directives", "/v1/directives/live", "/v1/directives/live/watch", "/v1/watch"]
-    {
-        for format in ["", "v8", "8.0", "-8"] {
-            client.get_with(path, &[("verbund-format", format)]).await.problem("bad-header");
-        }
-    }
-}
-
-#[tokio::test]
-async fn repeated_format_is_refused() {
-    let headers = [("verbund-format", "7"), ("verbund-format", "8")];
-    Client::new().get_with("/v1/directives", &headers).await.problem("bad-header");
 }

@@ -469,13 +469,6 @@ async fn session_document_contains_the_values_for_signing() {
         "`now` is the node's clock, not the time of the last entry"
     );
 
-    // Commands of the first release do not know this field, and reject unknown ones.
-    let headers = [("accept", "application/json, */*;q=0.1")];
-    let first = request(Method::GET, &path, real.admin.caller(), &headers, Body::empty());
-    let first = tower::ServiceExt::oneshot(real.router.clone(), first).await.unwrap().into_body();
-    let first: Value = serde_json::from_slice(&first.collect().await.unwrap().to_bytes()).unwrap();
-    assert!(first["now"].is_null() && first["time"].is_u64());
-
     let read =
         async || serde_json::from_slice::<SessionDocument>(&real.get(&path).await.body).unwrap();
     assert_eq!((read().await.federation, read().await.session), (real.id, None));

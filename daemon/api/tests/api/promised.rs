@@ -1,5 +1,5 @@
-//! Checks that the description still has every operation, parameter, answer and field of the first
-//! release. Programs rely on them.
+//! Checks that the description still has every operation, parameter, answer and field of the last
+//! release. Programs rely on them. `VERBUND_RECORD=1` records those of a new release.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +7,7 @@ use serde_json::{Map, Value, json};
 
 use crate::schemas::{DOCUMENT, resolve};
 
-/// Lists the parameters (and whether they are required), bodies and answers of each operation, and
-/// the fields of each kind. A possible value of a field is listed as `=value`.
-const PROMISED: &str = include_str!("promised.json");
+const PROMISED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/api/promised.json");
 
 /// Returns all fields that values of a schema may have, each with its own fields. The fields of
 /// list elements and alternatives are merged in.
@@ -64,74 +62,59 @@ fn contents(of: &'static Value) -> Value {
     content.map(|(media_type, content)| (media_type.clone(), fields(&content["schema"]))).collect()
 }
 
+/// Returns what programs rely on in an operation. A possible value is listed as `=value`.
+fn outline(operation: &'static Value, has_content: bool) -> Value {
+    let parameters = || operation["parameters"].as_array().unwrap().iter().map(resolve);
+    let name =
+        |one: &Value| format!("{} {}", one["in"].as_str().unwrap(), one["name"].as_str().unwrap());
+    let required: Vec<String> =
+        parameters().filter(|one| one["required"] == true).map(name).collect();
+
+    let answer = |(status, answer): (&String, &'static Value)| {
+        let answer = resolve(answer);
+        let headers = answer["headers"].as_object().into_iter().flatten();
+        let headers: Value = headers.map(|(header, _)| (header.clone(), json!({}))).collect();
+        let content = if has_content { contents(answer) } else { json!({}) };
+        let is_problem = status.as_str() >= "400";
+        (
+            status.clone(),
+            if is_problem { json!({}) } else { json!({ "headers": headers, "content": content }) },
+        )
+    };
+
+    json!({
+        "parameters": parameters().map(|one| (name(one), json!({}))).collect::<Value>(),
+        "required": { required.join(", "): {} },
+        "body": contents(&operation["requestBody"]),
+        "answers": operation["responses"].as_object().unwrap().iter().map(answer).collect::<Value>(),
+    })
+}
+
+fn described() -> BTreeMap<String, Value> {
+    let problem = fields(&DOCUMENT["components"]["schemas"]["Problem"]);
+    let mut all = BTreeMap::from([("Problem".to_owned(), problem)]);
+
+    for (path, operations) in DOCUMENT["paths"].as_object().unwrap() {
+        // A list repeats the fields of its kind.
+        let is_list = DOCUMENT["paths"].get(format!("{path}/{{name}}")).is_some();
+        for (method, operation) in operations.as_object().unwrap() {
+            let has_content = !(is_list && method == "get") || path == "/v1/{kind}";
+            all.insert(format!("{method} {path}"), outline(operation, has_content));
+        }
+    }
+    all
+}
+
 #[test]
-fn first_release_api_is_still_described() {
-    let promised: Value = serde_json::from_str(PROMISED).unwrap();
-    let mut gone = Vec::new();
-
-    for (name, operation) in promised["operations"].as_object().unwrap() {
-        let (method, path) = name.split_once(' ').unwrap();
-        let now = &DOCUMENT["paths"][path][method.to_ascii_lowercase()];
-        assert!(now.is_object(), "{name} is gone");
-
-        let parameters: BTreeMap<String, bool> = now["parameters"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(resolve)
-            .map(|p| {
-                (
-                    format!("{} {}", p["in"].as_str().unwrap(), p["name"].as_str().unwrap()),
-                    p["required"] == true,
-                )
-            })
-            .collect();
-        let before: BTreeMap<String, bool> =
-            serde_json::from_value(operation["parameters"].clone()).unwrap();
-        for (parameter, required) in &parameters {
-            assert!(
-                !required || before.get(parameter) == Some(&true),
-                "{name} demands {parameter}"
-            );
-        }
-        gone.extend(
-            before.keys().filter(|p| !parameters.contains_key(*p)).map(|p| format!("{name}: {p}")),
-        );
-
-        if operation["body"].is_object() {
-            gone.extend(missing(
-                &operation["body"],
-                &contents(&now["requestBody"]),
-                &format!("{name} body"),
-            ));
-        }
-
-        for (status, answer) in operation["answers"].as_object().unwrap() {
-            let now = resolve(&now["responses"][status]);
-            assert!(now.is_object(), "{name}: {status} is gone");
-            for header in answer["headers"].as_array().into_iter().flatten() {
-                assert!(now["headers"][header.as_str().unwrap()].is_object(), "{name}: {header}");
-            }
-            if answer["content"].is_object() {
-                gone.extend(missing(
-                    &answer["content"],
-                    &contents(now),
-                    &format!("{name} {status}"),
-                ));
-            }
-        }
+fn released_api_is_still_described() {
+    let described = described();
+    if std::env::var_os("VERBUND_RECORD").is_some() {
+        let lines: Vec<String> =
+            described.iter().map(|(name, outline)| format!("{}: {outline}", json!(name))).collect();
+        std::fs::write(PROMISED, format!("{{\n{}\n}}\n", lines.join(",\n"))).unwrap();
     }
 
-    for (plural, kind) in promised["kinds"].as_object().unwrap() {
-        let answer =
-            &DOCUMENT["paths"][format!("/v1/{plural}/{{name}}")]["get"]["responses"]["200"];
-        gone.extend(missing(kind, &contents(answer)["application/json"], plural));
-    }
-    gone.extend(missing(
-        &promised["problem"],
-        &fields(&DOCUMENT["components"]["schemas"]["Problem"]),
-        "Problem",
-    ));
-
+    let promised: Value = serde_json::from_slice(&std::fs::read(PROMISED).unwrap()).unwrap();
+    let gone = missing(&promised, &json!(described), "");
     assert!(gone.is_empty(), "{}", gone.join("\n"));
 }

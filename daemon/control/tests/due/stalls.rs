@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
 use verbund_control::{Controller, LocalObservations, Port as _};
-use verbund_machine::STALLED_LOSE_VOTES;
+use verbund_machine::MIN_FORMAT;
 use verbund_model::resource::{SignedFinding, VoterFinding};
 use verbund_model::{NodeId, Refusal};
 
@@ -51,17 +51,17 @@ async fn planned_after(leader: &Arc<Leader<Watchers>>, node: u64, stalled: bool)
 
 #[tokio::test]
 async fn stalled_voter_is_replaced_from_its_format_on() {
-    for (format, voters) in [(STALLED_LOSE_VOTES - 1, [1, 2, 3]), (STALLED_LOSE_VOTES, [1, 3, 4])] {
+    for (format, voters) in [(MIN_FORMAT - 1, [1, 2, 3]), (MIN_FORMAT, [1, 3, 4])] {
         let leader = Leader::new(with_learners(format, &["d"]), Watchers::default());
 
         assert_eq!(planned_after(&leader, 2, true).await, voters.into());
-        assert_eq!(leader.state().verdicts().count(), 0, "old clients cannot read such a verdict");
+        assert_eq!(leader.state().verdicts().count(), 0, "it moves no workload");
     }
 }
 
 #[tokio::test]
 async fn stalled_learner_does_not_block_a_replacement() {
-    let leader = Leader::new(with_learners(STALLED_LOSE_VOTES, &["d", "e"]), Watchers::default());
+    let leader = Leader::new(with_learners(MIN_FORMAT, &["d", "e"]), Watchers::default());
 
     assert_eq!(planned_after(&leader, 4, true).await, [1, 2, 3].into());
     assert_eq!(planned_after(&leader, 2, true).await, [1, 3, 5].into());
@@ -70,14 +70,14 @@ async fn stalled_learner_does_not_block_a_replacement() {
 
 #[test]
 fn verdict_about_a_node_needs_its_format_a_majority_and_new_statements() {
-    let mut scenario = with_learners(STALLED_LOSE_VOTES - 1, &["d"]);
+    let mut scenario = with_learners(MIN_FORMAT - 1, &["d"]);
     let (author, node) = (scenario.node(0), NodeId(2));
     let stalled = scenario.federation.state.next_finding_about(node);
     let [too_few, enough] = [&[0][..], &[0, 2]].map(|voters| scenario.verdict(&stalled, voters));
 
     let early = scenario.federation.refused(&author, enough.clone());
     assert!(matches!(early, Refusal::Malformed { .. }), "{early}");
-    scenario.federation.switch_on(STALLED_LOSE_VOTES);
+    scenario.federation.switch_on(MIN_FORMAT);
     scenario.federation.refused(&author, too_few);
     scenario.federation.act(&author, enough.clone());
     assert!(scenario.federation.state.is_stalled(node));

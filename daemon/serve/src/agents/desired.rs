@@ -9,8 +9,7 @@ use verbund_agent_core::{
     Measuring, Release, SealedCopy,
 };
 use verbund_lease::Terms;
-use verbund_machine::format::QUIET_AGENTS;
-use verbund_machine::{DATABASE_CHECKS, Held, STORED_DATA, State};
+use verbund_machine::{Held, State};
 use verbund_model::neighbours::with_namespace_keys;
 use verbund_model::resource::{
     Amounts, Cluster, CopyRole, Data, Mode, PlacedCopy, StoredObject, Workload, WorkloadSpec,
@@ -31,8 +30,8 @@ pub struct Copies {
     copied: Opened,
     bundles: Bundles,
     hosts: HostCheck,
-    /// The keys that the cluster allowed on namespaces, and the log format at that time.
-    namespace_keys: (BTreeSet<String>, u32),
+    /// The keys that the cluster allowed on namespaces.
+    namespace_keys: BTreeSet<String>,
 }
 
 impl Copies {
@@ -47,9 +46,9 @@ impl Copies {
     ) -> Desired {
         let organisations = state.organisations().map(|held| &held.value.name);
         let excluded = organisations.filter(|name| state.is_excluded_organisation(name));
-        let excluded: Option<Arc<[_]>> = Some(excluded.cloned().collect());
+        let excluded: Arc<[_]> = excluded.cloned().collect();
 
-        let namespace_keys = (cluster.spec.namespace_keys(), state.format());
+        let namespace_keys = cluster.spec.namespace_keys();
         if self.namespace_keys != namespace_keys {
             self.namespace_keys = namespace_keys;
             self.copies.clear();
@@ -108,7 +107,6 @@ impl Copies {
             cluster: cluster.name.clone(),
             lease: lease(state, cluster),
             cluster_kinds: cluster.spec.cluster_kinds.clone(),
-            takes_updates: state.format() >= QUIET_AGENTS,
             workloads,
         }
     }
@@ -207,10 +205,10 @@ fn database(state: &State, workload: &Workload) -> Option<DesiredDatabase> {
     let database = DesiredDatabase::of(&workload.spec, replication)?;
 
     let lease = replication.and_then(|replication| state.lease(replication.standby.as_ref()?));
-    let measuring = (state.format() >= DATABASE_CHECKS).then(|| Measuring {
+    let measuring = Measuring {
         check: state.database_check(&workload.name).map(|held| held.value.clone()),
         standby_has_lease: lease.is_some_and(|lease| lease.value.open),
-    });
+    };
     Some(DesiredDatabase { measuring, ..database })
 }
 
@@ -228,7 +226,7 @@ fn release(state: &State, workload: &Held<Workload>, copy: &PlacedCopy) -> Relea
 /// Returns what the log knows about a workload's data in a cluster, if it accepts reports about that.
 fn stored(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Vec<StoredObject>> {
     let known = state.stored_data(&(name.clone(), cluster.name.clone()));
-    let is_accepted = state.format() >= STORED_DATA && state.last_owner(name).is_some();
+    let is_accepted = state.last_owner(name).is_some();
     is_accepted.then(|| known.map(|held| held.value.objects.clone()).unwrap_or_default())
 }
 
@@ -255,7 +253,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         data: None,
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         amounts: spec.requirements.amounts.clone(),
         pod_security: Level::of(&spec.requirements.labels),
     }
@@ -291,7 +289,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         data: None,
         release: None,
         stored: stored(state, cluster, name),
-        excluded: None,
+        excluded: [].into(),
         amounts: Amounts::default(),
         // The namespace keeps its level.
         pod_security: Level::default(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use verbund_machine::{RULES_OF_WORKLOADS, State};
+use verbund_machine::State;
 use verbund_model::resource::{EvidenceSubject, RulesReport};
 use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_rules::{Namespaces, Problem, RuleResult};
@@ -18,10 +18,6 @@ impl Measurer {
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
             let state = self.0.node.read_stale().0;
-            if state.format() < RULES_OF_WORKLOADS {
-                continue;
-            }
-
             let clusters = state.clusters_of(&self.0.site);
             let due: Vec<Command> = clusters.flat_map(|name| self.due(&state, &name)).collect();
             drop(state);

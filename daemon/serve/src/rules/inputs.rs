@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use serde_json::{Value, json};
+use verbund_machine::State;
 use verbund_machine::planner::is_in_force;
-use verbund_machine::{RULES_OF_WORKLOADS, State};
 use verbund_model::instant::rfc3339;
 use verbund_model::local::day_at;
 use verbund_model::resource::{
@@ -103,10 +103,9 @@ impl Inputs {
     }
 
     /// Returns the workloads whose objects do not count against the cluster. A trial has none, so
-    /// that its author sees what the rule finds. Nor has a log format without their incidents.
+    /// that its author sees what the rule finds.
     fn charged(&self) -> BTreeSet<String> {
-        let is_charged = !self.is_trial() && self.state.format() >= RULES_OF_WORKLOADS;
-        self.workloads().iter().filter(|_| is_charged).map(ToString::to_string).collect()
+        self.workloads().iter().filter(|_| !self.is_trial()).map(ToString::to_string).collect()
     }
 
     /// Returns the measurement of an agent that cannot measure.

@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 use tokio::sync::Notify;
 use verbund_config::files;
-use verbund_machine::RULES;
 use verbund_model::resource::{EvidenceSubject, Millis};
 use verbund_model::{ClusterName, Command, WorkloadName};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
@@ -130,10 +129,6 @@ impl Scanner {
     /// Opens incidents for the vulnerabilities that their workloads did not have before.
     async fn report(&self, node: &NodeHandle, author: &NodeAuthor) {
         let state = node.read_stale().0;
-        if state.format() < RULES {
-            return;
-        }
-
         for ((cluster, workload), ids) in self.unreported() {
             if !state.has_copy(&cluster, &workload) {
                 continue;

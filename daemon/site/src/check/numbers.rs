@@ -51,6 +51,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (626, "voters-missing"),
     (627, "hosts-shared"),
     (628, "namespace-keys-kept"),
+    (629, "agent-too-old"),
 ];
 
 /// Returns the number of an alarm or a warning.

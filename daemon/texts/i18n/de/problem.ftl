@@ -110,7 +110,7 @@ problem-no-key = Der Schlüssel { $key } ist nicht registriert.
 problem-header-differs = { $header } ist { $got }, im Umschlag steht aber { $wanted }. Es gilt der Umschlag: Kopfzeile weglassen oder angleichen.
 problem-header-unreadable = Die Kopfzeile { $name } kommt mehrmals vor oder ist nicht lesbar. Einmal angeben, als ASCII-Text.
 problem-media-type = Content-Type muss { $accepted } sein, ohne Content-Encoding.
-problem-known-format = Verbund-Format muss die Nummer eines Log-Formats sein, etwa 8.
+problem-client-too-old = Dieses Programm ist zu alt für den Daemon des Standorts. Auf Verbund { $version } aktualisieren.
 problem-last-event-id = Last-Event-ID ist keine Ereignisnummer dieser Schnittstelle.
 
 ## Inhalt der Anfrage
@@ -139,6 +139,9 @@ problem-query-name = ist kein gültiger Name
 ## Warum ein Agent nicht geantwortet hat
 problem-agent-not-connected = Der Agent des Clusters { $cluster } ist mit keinem erreichbaren Knoten des Standorts { $site } verbunden. Prüfen, ob er läuft.
 problem-agent-silent = Der Agent des Clusters { $cluster } hat nicht rechtzeitig geantwortet.
+problem-daemon-too-old = der Daemon des Standorts { $site } ist zu alt für dieses Programm
+problem-daemon-too-old-remedy = Zuerst die Daemons aktualisieren, eine Version nach der anderen, wie es die Versionshinweise beschreiben.
+problem-agent-too-old = Der Agent des Clusters { $cluster } ist zu alt für diesen Daemon. Seine Fachverfahren laufen weiter, aber dort startet und ändert sich nichts. Auf Verbund { $version } aktualisieren.
 problem-agent-older = Der Agent des Clusters { $cluster } oder ein Knoten des Standorts { $site } ist zu alt für diese Anfrage. Aktualisieren.
 problem-agent-failed = Der Agent des Clusters { $cluster } kann die Anfrage nicht beantworten: { $reason }
 problem-site-unreachable = Kein Knoten des Standorts { $site } hat geantwortet: { $reason }

@@ -110,7 +110,7 @@ problem-no-key = The key { $key } is not registered.
 problem-header-differs = { $header } is { $got }, but the envelope contains { $wanted }. The envelope counts: omit the header, or set it to the same value.
 problem-header-unreadable = The header { $name } occurs more than once or is unreadable. Send it once, as ASCII text.
 problem-media-type = Content-Type must be { $accepted }, without Content-Encoding.
-problem-known-format = Verbund-Format must be the number of a log format, such as 8.
+problem-client-too-old = This program is too old for the site's daemon. Update it to Verbund { $version }.
 problem-last-event-id = Last-Event-ID is not an event id of this API.
 
 ## Bodies
@@ -139,6 +139,9 @@ problem-query-name = is not a valid name
 ## Why an agent did not answer
 problem-agent-not-connected = The agent of cluster { $cluster } is not connected to any reachable node of site { $site }. Check whether it is running.
 problem-agent-silent = The agent of cluster { $cluster } did not answer in time.
+problem-daemon-too-old = the daemon of site { $site } is too old for this program
+problem-daemon-too-old-remedy = Update the daemons first, one release at a time, as the release notes say.
+problem-agent-too-old = The agent of cluster { $cluster } is too old for this daemon. Its workloads keep running, but nothing starts or changes there. Update it to Verbund { $version }.
 problem-agent-older = The agent of cluster { $cluster } or a node of site { $site } is too old for this request. Update it.
 problem-agent-failed = The agent of cluster { $cluster } cannot answer the request: { $reason }
 problem-site-unreachable = No node of site { $site } answered: { $reason }

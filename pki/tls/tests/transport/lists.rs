@@ -140,8 +140,7 @@ fn recertified_ca_can_sign_lists() {
     let trust = Trust::new(below_an_authority);
     let update = trust.take_list(&a.domain, &a.crl(&[], (-1, 3)), &a.certify_again());
     assert!(matches!(update, Ok(ListUpdate::New(_))), "{update:?}");
-    // The list is forwarded with the original certificate, because older nodes do not accept any
-    // other.
+    // The list is forwarded with the original certificate, which every node has.
     assert_eq!(trust.lists()[0].issuer, a.issuing.to_vec());
     let stranger = Site::new("a");
     assert!(trust.take_list(&a.domain, &stranger.crl(&[], (-1, 3)), &stranger.issuing).is_err());

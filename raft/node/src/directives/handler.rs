@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use verbund_identity::directive::{self, Directive, DirectiveError};
 use verbund_identity::receipt::MAX_RECEIPT;
 use verbund_identity::{Receipt, SignatureVerifier as _, SignedReceipt};
-use verbund_machine::format::REPAIRS;
+use verbund_machine::MIN_FORMAT;
 use verbund_model::resource::{
     Federation, Millis, NewRoot, NodeStanding, RecordedDirective, Recovery, Repair, SignedDirective,
 };
@@ -116,12 +116,12 @@ impl DirectiveHandler {
             return Err(NotTaken::Full { most: MAX_DIRECTIVES });
         }
         let format = state.format().max(roster.map_or(0, |proven| proven.roster.format));
-        if directive.order.repair().is_some() && format < REPAIRS {
-            // Nodes of earlier releases could not read it. A peer may know of a later format.
+        if directive.order.repair().is_some() && format < MIN_FORMAT {
+            // The log could not record it. A peer may know of a later format.
             if from.is_some() {
                 self.directive_store.put_aside(from, signed);
             }
-            let reason = phrase::not_enabled(phrase::commands_of_format(REPAIRS));
+            let reason = phrase::not_enabled(phrase::commands_of_format(MIN_FORMAT));
             return Err(NotTaken::Unfit(DirectiveError::Rule { field: "order", reason }));
         }
         self.directive_store.check_repair(&directive, &state).map_err(NotTaken::Unfit)?;

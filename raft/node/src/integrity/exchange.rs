@@ -116,9 +116,7 @@ impl Exchange {
         let voters = state.membership().0.voters();
         let skips = others.len() > TURNS && !voters.contains(&self.local.id);
         let is_quiet = |node| {
-            skips
-                && !differing.contains(&node)
-                && self.head_tracker.known_heads().is_quiet_for(node)
+            skips && !differing.contains(&node) && self.head_tracker.known_heads().is_quiet()
         };
         let calls = schedule.next(&others, is_quiet, interval, Instant::now());
 

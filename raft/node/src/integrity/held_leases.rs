@@ -177,7 +177,7 @@ impl HeldLeases {
         table.own.keys().filter_map(row).collect()
     }
 
-    /// Stores the report of another node. That of an earlier release is always empty.
+    /// Stores the report of another node.
     pub(super) fn take(&self, from: NodeId, rows: &[proto::UnheldLease]) {
         let read = |row: &proto::UnheldLease| {
             Some((row.cluster.parse().ok()?, Unheld { ago: row.ago, asks: row.asks }))
@@ -260,11 +260,7 @@ mod tests {
         assert_eq!(judge(&table, 20_000), None, "the other node does not report");
 
         table.reports.insert(OTHER, (20_000, Report::new()));
-        assert_eq!(
-            judge(&table, 20_000),
-            None,
-            "the other node has seen a grant, or runs an earlier release"
-        );
+        assert_eq!(judge(&table, 20_000), None, "the other node has seen a grant");
 
         table
             .reports

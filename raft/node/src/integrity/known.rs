@@ -45,8 +45,6 @@ pub(super) struct KnownHeads {
     known: HashSet<Box<[u8]>>,
     /// The index of each peer's newest head at its last answer.
     answered: BTreeMap<NodeId, u64>,
-    /// Whether each peer asks for the heads that it lacks.
-    pub(super) asks: BTreeMap<NodeId, bool>,
     /// An operator has cleared the alarms about these nodes. Their heads are ignored up to these
     /// indexes.
     pub(super) settled: BTreeMap<NodeId, u64>,
@@ -96,7 +94,6 @@ impl KnownHeads {
             findings: Findings::default(),
             known: HashSet::new(),
             answered: BTreeMap::new(),
-            asks: BTreeMap::new(),
             settled: BTreeMap::new(),
             relayed: NodeId(0),
             heard: BTreeMap::new(),
@@ -118,7 +115,6 @@ impl KnownHeads {
         self.called.retain(|node, _| !is_gone(node));
         self.low_disks.retain(|node, _| !is_gone(node));
         self.answered.retain(|node, _| !is_gone(node));
-        self.asks.retain(|node, _| !is_gone(node));
         self.took.retain(|node, _| !is_gone(node));
     }
 
@@ -174,15 +170,15 @@ impl KnownHeads {
         self.known.clear();
     }
 
-    /// Returns true if this node has nothing that `peer` should get at once.
-    pub(super) fn is_quiet_for(&self, peer: NodeId) -> bool {
-        !self.needs_all(peer) && self.outgoing.values().all(|head| head.age >= NEWS)
+    /// Returns true if this node has nothing that peers should get at once.
+    pub(super) fn is_quiet(&self) -> bool {
+        !self.relays_all() && self.outgoing.values().all(|head| head.age >= NEWS)
     }
 
-    /// Returns true if `peer` gets all heads in its turn. An older release does not ask for any.
-    /// And once heads differ, any head may prove that its node has signed two.
-    fn needs_all(&self, peer: NodeId) -> bool {
-        self.asks.get(&peer) != Some(&true) || !self.findings.proofs().is_empty()
+    /// Returns true if each peer gets all heads in its turn. Once heads differ, any head may prove
+    /// that its node has signed two.
+    fn relays_all(&self) -> bool {
+        !self.findings.proofs().is_empty()
     }
 
     /// Returns the question for a node's heads that are not known here.
@@ -202,8 +198,8 @@ impl KnownHeads {
     }
 
     /// Selects the heads that a peer gets unasked.
-    pub(super) fn for_request(&mut self, peer: NodeId, turn: bool) -> Selection {
-        if !(turn && self.needs_all(peer)) {
+    pub(super) fn for_request(&mut self, turn: bool) -> Selection {
+        if !(turn && self.relays_all()) {
             // The newest one is repeated, because the peer may know another head for its index.
             let newest = self.outgoing.keys().next_back().filter(|_| turn);
             return self.select(|index| Some(&index) == newest);
@@ -377,7 +373,6 @@ mod tests {
     }
 
     const ME: NodeId = NodeId(1);
-    const PEER: NodeId = NodeId(2);
 
     /// Returns the heads of a node after `exchanges` without a new entry.
     fn after_exchanges(exchanges: u8) -> KnownHeads {
@@ -385,7 +380,6 @@ mod tests {
         let wanted: BTreeSet<u64> = (1..=8).map(|count| count * 4096).chain([40_000]).collect();
         known.own = wanted.iter().map(|index| (*index, head(1, *index))).collect();
         (2..=NODES).for_each(|node| assert_eq!(known.seen.enter(&head(node, 40_000)), None));
-        known.asks.insert(PEER, true);
         (0..exchanges).for_each(|_| known.keep_own(&wanted, 40_000));
         known
     }
@@ -397,13 +391,13 @@ mod tests {
     #[test]
     fn only_new_heads_are_sent_unasked() {
         let mut busy = after_exchanges(NEWS);
-        assert!(!busy.is_quiet_for(PEER));
-        assert_eq!(counts(&busy.for_request(PEER, false)), (9, 0));
+        assert!(!busy.is_quiet());
+        assert_eq!(counts(&busy.for_request(false)), (9, 0));
 
         let mut idle = after_exchanges(NEWS + 1);
-        assert!(idle.is_quiet_for(PEER));
-        assert_eq!(counts(&idle.for_request(PEER, false)), (0, 0));
-        assert_eq!(counts(&idle.for_request(PEER, true)), (1, 0));
+        assert!(idle.is_quiet());
+        assert_eq!(counts(&idle.for_request(false)), (0, 0));
+        assert_eq!(counts(&idle.for_request(true)), (1, 0));
     }
 
     #[test]
@@ -424,21 +418,10 @@ mod tests {
     }
 
     #[test]
-    fn older_release_gets_all_heads_in_turn() {
-        let mut known = after_exchanges(NEWS + 1);
-        known.asks.insert(PEER, false);
-        assert!(!known.is_quiet_for(PEER));
-        assert_eq!(counts(&known.for_request(PEER, true)), (9, RELAYED));
-
-        let heads = (0..NODES / RELAYED as u64).flat_map(|_| known.for_request(PEER, true).relayed);
-        assert_eq!(heads.collect::<BTreeSet<Bytes>>().len() as u64, NODES - 1);
-    }
-
-    #[test]
     fn differing_head_makes_the_node_relay_all() {
         let mut known = after_exchanges(NEWS + 1);
         known.findings.note(&head(3, 7), false);
         assert_eq!(counts(&known.for_answer(ME, &[])), (0, 1));
-        assert_eq!(counts(&known.for_request(PEER, true)), (9, RELAYED + 1));
+        assert_eq!(counts(&known.for_request(true)), (9, RELAYED + 1));
     }
 }

@@ -4,12 +4,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tonic::{Request, Response, Status};
+use verbund_machine::MIN_FORMAT;
 use verbund_tls::Service;
 
 use super::HeadTracker;
 use crate::local::Local;
 use crate::local::proto;
 use crate::local::proto::heads_server::Heads as Calls;
+use crate::local::refusal::PeerRefusal;
 use crate::peers::gate::Gate;
 use crate::peers::missed_members::members_since;
 
@@ -28,6 +30,15 @@ impl Calls for HeadsService {
     ) -> Result<Response<proto::HeadsMessage>, Status> {
         let peer = self.gate.admit(&request, Service::Heads)?;
         let message = request.into_inner();
+        // SKEW(0.5): it names no format, and is the first release that asks.
+        let known = if message.asks { message.format.max(MIN_FORMAT) } else { message.format };
+        if known < MIN_FORMAT {
+            let why = format!(
+                "node {peer} is too old for this node; update it one release at a time, as the release notes say"
+            );
+            return Err(self.gate.refuse(&PeerRefusal::NotAllowed(why), Service::Heads));
+        }
+
         self.gate.processes.may_skip(peer, message.may_skip);
         self.head_tracker.known_heads().called.insert(peer, Instant::now());
         self.head_tracker.take(peer, &message);

@@ -72,8 +72,8 @@ impl Rounds {
         join_all(self.voters().into_iter().map(collect)).await;
     }
 
-    /// Returns `None` if the voter answers without a report, as older releases do. The report of an
-    /// unreachable voter is empty, because it would not confirm anything either.
+    /// Returns `None` if the voter refuses the call. The report of an unreachable voter is empty,
+    /// because it would not confirm anything either.
     async fn expiries_at(&self, voter: NodeId) -> Option<BTreeMap<ClusterName, Expiry>> {
         if voter == self.local.id {
             return self.lease_voter.expiries().await;

@@ -107,17 +107,12 @@ impl Gate {
             .map_err(|_| not_allowed("the call does not name its node"))?;
         self.speaks_for(certificate, claimed)?;
 
-        // Earlier releases do not send the start time of their process, so two processes of one
-        // node cannot be distinguished.
-        if let Some(start) = start_of(request) {
-            let process = Process { start, address: caller.remote.ip().to_canonical() };
-            self.processes.called(
-                certificate,
-                process,
-                text(header::VOTES) == "true",
-                Instant::now(),
-            );
-        }
+        let start = start_of(request).ok_or_else(|| {
+            not_allowed("the call does not say when its process started; update that node")
+        })?;
+        let process = Process { start, address: caller.remote.ip().to_canonical() };
+        let votes = text(header::VOTES) == "true";
+        self.processes.called(certificate, process, votes, Instant::now());
         if service == Service::Raft {
             self.runs_once(certificate)?;
         }

@@ -1,7 +1,6 @@
-//! A node of an older build in a federation that enables a log format which the node does not
-//! support.
+//! Log formats that a node does not know, or that are too low for it.
 
-use verbund_machine::FORMAT;
+use verbund_machine::{FORMAT, MIN_FORMAT};
 use verbund_model::resource::Action;
 use verbund_model::{Accepted, Command, Refusal};
 use verbund_node::{Role, SubmitError};
@@ -17,8 +16,8 @@ fn switch_on(format: u32) -> Command {
 }
 
 /// Starts three nodes and enables the formats of a later release. One follower does not support
-/// them, unless `updated` is set. Returns the cluster, that follower, and the index of the last
-/// entry that enabled a format.
+/// them, unless `updated` is set. Returns the cluster, that follower, and the index of the
+/// entry that enabled them.
 async fn switched_on(updated: bool) -> (Cluster, usize, u64) {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
@@ -32,14 +31,10 @@ async fn switched_on(updated: bool) -> (Cluster, usize, u64) {
         }
     }
 
-    let mut version = 0;
-    for format in (2..=FORMAT).chain([LATER]) {
-        let envelope = cluster.coordinator.envelope(switch_on(format));
-        let Accepted::Changed { version: switched } = cluster.must(leader, envelope).await else {
-            panic!("one coordinator must be enough")
-        };
-        version = switched;
-    }
+    let envelope = cluster.coordinator.envelope(switch_on(LATER));
+    let Accepted::Changed { version } = cluster.must(leader, envelope).await else {
+        panic!("one coordinator must be enough")
+    };
 
     cluster.must(leader, cluster.entry("after")).await;
     (cluster, old, version)
@@ -105,9 +100,6 @@ async fn control_build_that_knows_the_format_continues() {
 #[tokio::test(flavor = "multi_thread")]
 async fn node_refuses_to_enable_an_unknown_format() {
     let cluster = Cluster::found().await;
-    for format in 2..=FORMAT {
-        cluster.must(0, cluster.coordinator.envelope(switch_on(format))).await;
-    }
     let error =
         cluster.node(0).submit(cluster.coordinator.envelope(switch_on(LATER))).await.unwrap_err();
     let SubmitError::Refused(Refusal::Invalid { reason, .. }) = &error else { panic!("{error}") };
@@ -118,4 +110,31 @@ async fn node_refuses_to_enable_an_unknown_format() {
     cluster.node(0).tamper().know_format(LATER);
     cluster.must(0, cluster.coordinator.envelope(switch_on(LATER))).await;
     assert_eq!(cluster.node(0).read_stale().0.format(), LATER);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn users_write_only_after_the_upgrade() {
+    let cluster = Cluster::before_upgrade(3).await;
+    let follower = cluster.follower().await;
+
+    let error = cluster.node(follower).submit(cluster.provider_role()).await.unwrap_err();
+    let needed = verbund_model::phrase::commands_of_format(MIN_FORMAT);
+    assert!(
+        matches!(&error, SubmitError::Refused(Refusal::NotEnabled { what }) if *what == needed)
+    );
+
+    cluster.must(follower, cluster.coordinator.envelope(switch_on(MIN_FORMAT))).await;
+    cluster.must(follower, cluster.provider_role()).await;
+    cluster.must(follower, cluster.entry("after")).await;
+    assert!(entry_exists(&cluster.node(follower).read_stale().0, "after"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn heads_of_a_node_that_is_too_old_are_refused() {
+    let cluster = Cluster::before_upgrade(3).await;
+    let refused = || cluster.node(0).counts().calls_refused;
+    let before = refused();
+
+    cluster.node(1).tamper().know_format(MIN_FORMAT - 1);
+    until("the node is refused", || refused() > before + 2).await;
 }

@@ -16,6 +16,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use verbund_identity::{Envelope, Statement, Subject, key_id};
 use verbund_keys::{AwsVerifier, Signer, SoftwareKey};
+use verbund_machine::{FORMAT, MIN_FORMAT};
 use verbund_model::resource::{Der, OrgRole, UserRole};
 use verbund_model::{
     Accepted, Algorithm, Command, Document, FederationId, NodeId, Outcome, UserId,
@@ -210,6 +211,17 @@ impl Cluster {
     }
 
     pub async fn found_with(timing: Timing) -> Self {
+        let cluster = Box::pin(Self::found_at(FORMAT, timing)).await;
+        cluster.must(0, cluster.provider_role()).await;
+        cluster
+    }
+
+    /// Like [`Self::of`], with a log format that is too low for the writes of users.
+    pub async fn before_upgrade(count: usize) -> Self {
+        Box::pin(Self::found_at(MIN_FORMAT - 1, quick())).await.grown(count).await
+    }
+
+    async fn found_at(format: u32, timing: Timing) -> Self {
         log();
         let (listener, address) = listen().await;
         let site = new_site(1, Some(address));
@@ -217,8 +229,10 @@ impl Cluster {
         let coordinator = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
         let admin = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let keys = vec![coordinator.public_key().clone()];
-        let genesis =
-            site.genesis(SystemClock.now(), keys, admin.public_key().clone()).unwrap().to_bytes();
+        let mut genesis =
+            site.genesis(SystemClock.now(), keys, admin.public_key().clone()).unwrap();
+        genesis.format = format;
+        let genesis = genesis.to_bytes();
         let federation = FederationId(verbund_identity::sha256(&genesis));
 
         let mut cluster = Self {
@@ -230,7 +244,7 @@ impl Cluster {
             nodes: Vec::new(),
             timing,
             heads: HeadSettings { interval: Duration::from_millis(200), ..HeadSettings::default() },
-            knows_format: verbund_machine::FORMAT,
+            knows_format: FORMAT,
             undefended: std::collections::BTreeSet::new(),
             dirs: tempfile::tempdir().unwrap(),
         };
@@ -244,24 +258,31 @@ impl Cluster {
 
     /// Starts a federation of `count` voters, each with its own organisation and Land.
     pub async fn of(count: usize) -> Self {
-        let mut cluster = Self::found().await;
+        Self::found().await.grown(count).await
+    }
+
+    async fn grown(mut self, count: usize) -> Self {
         for _ in 1..count {
-            cluster.admit().await;
+            self.admit().await;
         }
-        cluster.until_voters(count).await;
-        cluster
+        self.until_voters(count).await;
+        self
     }
 
     async fn open_sessions(&self) {
         self.must(0, self.coordinator.envelope(Command::OpenSession {})).await;
         self.must(0, self.admin.envelope(Command::OpenSession {})).await;
+    }
+
+    /// Returns the envelope with which the administrator gets the role for [`Self::entry`].
+    pub fn provider_role(&self) -> Bytes {
         let bind = Command::BindRole {
             organisation: self.sites[0].organisation.clone(),
             user: UserId::new("admin").unwrap(),
             role: UserRole::CloudServiceAnbieter,
             sites: std::collections::BTreeSet::new(),
         };
-        self.must(0, self.admin.envelope(bind)).await;
+        self.admin.envelope(bind)
     }
 
     pub fn running(&self, index: usize) -> &Running {

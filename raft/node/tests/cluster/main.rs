@@ -2,6 +2,7 @@
 //! leader. No test measures time. Each waits for conditions, with a time limit.
 
 #![allow(clippy::unwrap_used)] // a test kit: what fails here fails the test
+#![recursion_limit = "256"]
 
 mod attacks;
 mod clocks;

@@ -18,10 +18,9 @@ use crate::life::entry_exists;
 const MONTH: i64 = 30 * 24 * 3_600_000;
 
 async fn upgrade(cluster: &Cluster) {
-    for format in 2..=verbund_machine::format::REPAIRS {
-        let propose = Command::Propose { action: Action::SwitchOn { format } };
-        cluster.must(0, cluster.coordinator.envelope(propose)).await;
-    }
+    let action = Action::SwitchOn { format: verbund_machine::MIN_FORMAT };
+    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
+    cluster.must(0, cluster.provider_role()).await;
     cluster.until_equal().await;
 }
 
@@ -60,7 +59,6 @@ fn file(cluster: &Cluster, repair: Repair, after: Option<Hash>) -> Vec<u8> {
 #[ignore = "system: make test-system"]
 async fn common_jump_is_stamped_only_after_a_directive() {
     let cluster = Cluster::of(3).await;
-    upgrade(&cluster).await;
     cluster.all().for_each(|running| running.clock.shift(MONTH));
     until("all report the jump", || cluster.all().all(|one| one.node.clock_jump().is_some())).await;
     cluster.must(0, cluster.entry("signed-with-the-right-time")).await;
@@ -89,7 +87,7 @@ async fn joiner_with_a_slow_clock_catches_up() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn repair_needs_its_format_and_its_predecessors() {
-    let mut cluster = Cluster::found().await;
+    let mut cluster = Cluster::before_upgrade(1).await;
     let out = cluster.admit().await;
     let take = async |file: Vec<u8>| cluster.node(0).take_directive(&file).await;
     let waiver = |after| file(&cluster, Repair::WaiveWait {}, after);
@@ -108,7 +106,7 @@ async fn repair_needs_its_format_and_its_predecessors() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "system: make test-system"]
 async fn voter_that_missed_format_and_coordinators_takes_the_waiver() {
-    let mut cluster = Cluster::of(3).await;
+    let mut cluster = Cluster::before_upgrade(3).await;
     let fourth = cluster.admit().await;
     cluster.until_equal().await;
     cluster.node(2).shutdown().await.unwrap();
@@ -130,7 +128,6 @@ async fn voter_that_missed_format_and_coordinators_takes_the_waiver() {
 #[ignore = "system: make test-system"]
 async fn directive_lets_a_bare_majority_pass_an_uncommitted_entry() {
     let mut cluster = Cluster::of(3).await;
-    upgrade(&cluster).await;
     cluster.kill(2).await;
     let leader = cluster.node(cluster.leader().await);
 
@@ -153,7 +150,6 @@ async fn voter_that_missed_an_exclusion_by_unknown_coordinators_takes_the_waiver
     let mut cluster = Cluster::of(3).await;
     let fourth = cluster.admit().await;
     cluster.admit_only(None).await;
-    upgrade(&cluster).await;
     cluster.node(2).shutdown().await.unwrap();
     let stale = cluster.kill(2).await;
 
@@ -187,7 +183,6 @@ async fn voter_that_missed_an_exclusion_by_unknown_coordinators_takes_the_waiver
 async fn new_coordinators_can_exclude_a_voter_that_signed_their_roster() {
     let mut cluster = Cluster::of(3).await;
     let fourth = cluster.admit().await;
-    upgrade(&cluster).await;
     cluster.node(2).shutdown().await.unwrap();
     let stale = cluster.kill(2).await;
 

@@ -292,6 +292,7 @@ impl Replay {
     /// Drops a committed id whose record is not in the log. Earlier releases could write the id
     /// first, and crash before they wrote the record. Such a record was never acknowledged by this
     /// node, and the leader will send the committed id again.
+    // STORED: committed_id_without_its_record_is_dropped
     fn check_committed(&mut self, dir: &Path) -> Result<(), OpenError> {
         let Some(committed) = self.values.committed else { return Ok(()) };
         if self.values.purged.is_some_and(|purged| committed.index <= purged.index) {

@@ -6,6 +6,7 @@
 //! | `heads.json`, a list | `heads` | the node |
 //! | `directives/HASH.json` | `directives` | the hash |
 //! | `directives/HASH.receipts` | `receipts` | the hash |
+// STORED: formats_2_and_3_open_with_equal_rows
 
 use std::fs;
 use std::io;

@@ -140,7 +140,7 @@ impl Record {
     /// Notes that the standby's database has the rows of all finished hooks, if the log says so.
     pub(super) fn confirm_rows(&mut self, copy: &DesiredCopy) {
         let has_rows = copy.database.as_ref().is_none_or(|database| {
-            let keeps_up = database.measuring.as_ref().is_some_and(|one| !one.doubts_standby());
+            let keeps_up = !database.measuring.doubts_standby();
             database.replication.as_ref().is_some_and(|log| {
                 log.state == ReplicaState::Current || (log.follower().is_some() && keeps_up)
             })

@@ -110,7 +110,7 @@ impl Site {
             data: Postgres { postgres: "db".into(), wait: 0 },
             synchronous: true,
             replication: None,
-            measuring: None,
+            measuring: crate::Measuring::default(),
         });
 
         Self {
@@ -165,7 +165,7 @@ impl Site {
         });
         let measuring =
             Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
-        self.copy.database.as_mut().unwrap().measuring = Some(measuring);
+        self.copy.database.as_mut().unwrap().measuring = measuring;
         self.run()
     }
 
@@ -574,7 +574,7 @@ fn copy_keeps_more_wal_only_if_the_primary_does() {
     let check = json!({ "workload": "wohngeld", "lineage": 10, "upgrading": false, "skipsStandby": false, "hasOwnWalSize": true });
     let measuring =
         Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
-    site.copy.database.as_mut().unwrap().measuring = Some(measuring);
+    site.copy.database.as_mut().unwrap().measuring = measuring;
     site.run();
     assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "10240MB");
 }
@@ -634,18 +634,6 @@ fn messages_are_english_even_if_the_owner_chooses_german() {
     site.write(json!({ "postgresql": { "parameters": { "lc_messages": "de_DE.UTF-8" } } }));
 
     assert_eq!(site.spec()["postgresql"]["parameters"]["lc_messages"], "C");
-}
-
-#[test]
-fn older_agent_changes_nothing_and_says_why() {
-    let mut site = Site::primary();
-    site.copy = site.copy.without_database().unwrap();
-    assert!(!serde_json::to_string(&site.copy).unwrap().contains("\"database\":{"));
-    let actions = site.run();
-    assert!(acts(&actions).iter().all(|act| *act == "report"));
-    assert!(
-        matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("too old"))
-    );
 }
 
 #[test]

@@ -55,7 +55,12 @@ fn version(number: u8) -> Vec<Value> {
 
 fn replicated(log: Replication) -> DesiredDatabase {
     let data = Postgres { postgres: "db".into(), wait: 0 };
-    DesiredDatabase { data, synchronous: true, replication: Some(log), measuring: None }
+    DesiredDatabase {
+        data,
+        synchronous: true,
+        replication: Some(log),
+        measuring: crate::Measuring::default(),
+    }
 }
 
 /// Returns a StatefulSet that is not ready until both its pods are set ready.

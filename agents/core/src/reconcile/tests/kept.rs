@@ -6,7 +6,6 @@ use verbund_model::{FederationId, Hash};
 
 use super::*;
 use crate::deletion::{Clearing, may_own_data};
-use crate::older::protect;
 use crate::render::Context;
 
 const DELETED: DesiredRole = DesiredRole::Gone { deleted: true };
@@ -201,10 +200,10 @@ fn claims_of_an_operator_share_the_usage_of_their_resource() {
 }
 
 #[test]
-fn namespace_of_an_earlier_release_follows_only_a_handover() {
+fn namespace_without_a_federation_follows_only_a_handover() {
     for (excluded, starts) in [("stadt", true), ("kreis", false)] {
         let mut toy = running(&[service()], LOST);
-        let excluded = Some([excluded.parse().unwrap()].into());
+        let excluded = [excluded.parse().unwrap()].into();
         let taken =
             DesiredCopy { organisation: "land".parse().unwrap(), excluded, ..active(&[service()]) };
         assert_eq!(
@@ -354,23 +353,4 @@ fn unknown_custom_resources_count_as_data() {
     assert!(!owns("route.openshift.io/v1", "Route") && !owns("networking.istio.io/v1", "Gateway"));
     assert!(!owns("networking.k8s.io/v1", "Ingress") && !owns("apps/v1", "StatefulSet"));
     assert!(may_own_data(&stateful_set("a")));
-}
-
-#[test]
-fn older_agents_get_protected_claims_and_no_deletion() {
-    let mut replaced = claim("a");
-    replaced["metadata"]["annotations"] = json!({ names::REPLACE: "true" });
-    let list = json!({ "apiVersion": "v1", "kind": "List", "items": [replaced] });
-
-    let sent = protect(&active(&[list, stateful_set("a"), service()])).unwrap();
-    let [list, set, other] = [0, 1, 2].map(|at| sent.manifests[at].to_value());
-    assert_eq!(list["items"][0]["metadata"]["annotations"], json!({ names::PRUNE: "false" }));
-    assert!(!may_own_data(&set) && !pods::is_protected(&set));
-    assert_eq!(other, service());
-
-    assert_eq!(
-        protect(&copy(PARALLEL, DELETED, 1, &[])).unwrap().role,
-        DesiredRole::Gone { deleted: false }
-    );
-    assert!(render(&protect(&active(&[])).unwrap(), &ClusterFixture::new().context()).is_err());
 }

@@ -312,18 +312,3 @@ fn log_gets_only_the_class_of_a_bundles_reason() {
         assert_eq!(secret::for_log(reason, &copy(PARALLEL, DesiredRole::Active, 1, &[])), reason);
     }
 }
-
-#[test]
-fn agent_of_release_0_4_gets_an_error_and_no_part_of_a_bundle() {
-    let mut toy = Toy::default();
-    settled(&mut toy, &with_bundle());
-
-    let older = crate::older::protect(&with_bundle()).unwrap();
-    let said = settled(&mut toy, &older);
-
-    assert!(older.manifests.is_empty() && live(&toy, "ConfigMap", "settings").is_some());
-    assert!(
-        matches!(&said, CopyPhase::Starting { reason } if reason.contains("too old for bundles")),
-        "{said:?}"
-    );
-}

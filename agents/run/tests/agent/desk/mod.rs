@@ -57,7 +57,7 @@ pub fn copy(
         pod_security: Default::default(),
         release: None,
         stored: None,
-        excluded: None,
+        excluded: [].into(),
         database: None,
         data: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },

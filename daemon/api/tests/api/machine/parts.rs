@@ -1,6 +1,4 @@
-//! Lists and watches that leave out manifests, closed changes or repairs.
-
-use verbund_model::resource::{Der, SignedDirective};
+//! Lists and watches that leave out manifests or closed changes.
 
 use super::*;
 
@@ -108,31 +106,4 @@ async fn watch_omits_all_but_the_latest_closed_changes() {
 
     assert_eq!(oldest[0]["metadata"]["name"], "t-10");
     assert_eq!(watched(&real, "kinds=changes&omit=closed").await, all);
-}
-
-#[tokio::test]
-async fn recorded_repair_is_listed_only_for_callers_that_know_its_format() {
-    let real = Real::new();
-    fill(&real).await;
-    for format in 2..=8 {
-        let (sequence, action) = (100 + u64::from(format), Action::SwitchOn { format });
-        let proposed = real.as_coordinator(0, sequence, Command::Propose { action }).await.json();
-        let subject = proposed["outcome"]["accepted"]["waiting"]["subject"].as_str().unwrap();
-        real.as_coordinator(1, sequence, Command::Approve { subject: subject.parse().unwrap() })
-            .await;
-    }
-
-    let payload = crate::directives::waiver(real.id).to_payload();
-    let signatures = real.coordinators.each_ref().map(|one| one.sign_directive(&payload).unwrap());
-    let directive = SignedDirective { payload: Der(payload), signatures: signatures.into() };
-    let answer = real.as_coordinator(0, 110, Command::RecordDirective { directive }).await;
-    assert_eq!(answer.status, 200, "{:?}", answer.body);
-
-    for path in ["/v1/directives", "/v1/watch", "/v1/watch?from=0"] {
-        for headers in [&[][..], &[("verbund-format", "8")][..]] {
-            let answer = real.ask(Method::GET, path, headers, vec![]).await;
-            let has_repair = std::str::from_utf8(&answer.body).unwrap().contains("waiveWait");
-            assert_eq!((answer.status.as_u16(), has_repair), (200, !headers.is_empty()), "{path}");
-        }
-    }
 }

@@ -18,7 +18,7 @@ const STEPS: usize = 6;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Start {
     Applied,
-    /// An exclusive StatefulSet from an older agent, in the federation with the older log format.
+    /// An exclusive StatefulSet that owns its claim, in the second federation.
     Exclusive,
     Ordered,
     /// The workload was applied after the last entry that survives a recovery.

@@ -24,7 +24,7 @@ use super::name;
 use crate::agents::desired::Copies;
 use crate::agents::secrets::SecretOpener;
 
-/// A mistake of an agent that the checker must find. Release 0.4 made the first four.
+/// A mistake of an agent that the checker must find.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flaw {
     DeletesAbsentClaims,

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use verbund_agent_core::Facts;
-use verbund_machine::{FORMAT, STORED_DATA, State};
+use verbund_machine::{FORMAT, MIN_FORMAT, State};
 use verbund_model::Command;
 use verbund_model::catalogue::{OrderState, OrderStep};
 
@@ -19,8 +19,7 @@ const MAX_ROUNDS: usize = 20;
 
 #[derive(Clone)]
 pub struct World {
-    /// Their sites, clusters and organisations have the same names. The second log has a format
-    /// in which agents cannot report their data.
+    /// Their sites, clusters and organisations have the same names.
     logs: [Log; 2],
     /// The federation to which the clusters belong.
     federation: usize,
@@ -40,7 +39,7 @@ impl World {
     /// Returns the world at a start. Each is built once, because founding is slow.
     pub fn at(start: Start, flaw: Option<Flaw>) -> Self {
         static WORLDS: LazyLock<[World; Start::ALL.len()]> = LazyLock::new(|| {
-            let logs = [FORMAT, STORED_DATA - 1].map(Log::found);
+            let logs = [FORMAT, MIN_FORMAT].map(Log::found);
             Start::ALL.map(|start| World::new(logs.clone(), start))
         });
 

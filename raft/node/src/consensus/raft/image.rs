@@ -182,6 +182,7 @@ fn read(image: &Image, federation: &FederationId) -> io::Result<Option<Snapshot>
 
 /// Reads the newest intact state from the snapshot files of formats before 4. Fails if all are
 /// damaged.
+// STORED: snapshots_of_older_formats_become_the_image
 fn newest(dir: &Path, federation: &FederationId) -> io::Result<Option<(SnapshotMeta, State)>> {
     let entries = match fs::read_dir(dir) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),

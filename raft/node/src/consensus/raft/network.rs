@@ -17,7 +17,7 @@ use openraft::raft::{
     AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
-use tonic::{Code, Status};
+use tonic::Status;
 use verbund_machine::State;
 use verbund_model::NodeId;
 
@@ -212,8 +212,6 @@ impl NetSnapshot<Types> for Client {
         let question = self.peers.request(self.target, head.clone(), Some(ASK));
         head.offset = match client.reached(question).await {
             Ok(reached) => reached.get_ref().offset,
-            // An earlier release does not support this call, and gets the whole snapshot.
-            Err(status) if status.code() == Code::Unimplemented => 0,
             // To begin again would drop the part that the peer has.
             Err(status) => {
                 sent.unanswered();

@@ -51,7 +51,6 @@ pub(crate) fn vote_request(request: &VoteRequest<Types>) -> proto::VoteRequest {
     proto::VoteRequest {
         vote: Some(vote(&request.vote)),
         last: request.last_log_id.as_ref().map(log_id),
-        transfer: request.leadership_transfer_from.is_some(),
         transfer_from: request.leadership_transfer_from.as_ref().map(vote),
     }
 }

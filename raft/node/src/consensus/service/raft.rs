@@ -205,13 +205,7 @@ impl Calls for RaftService {
         request: Request<proto::VoteRequest>,
     ) -> Result<Response<proto::VoteReply>, Status> {
         self.admit_vote(&request, request.get_ref().vote.as_ref())?;
-        let mut rpc = wire::read_vote_request(request.get_ref()).map_err(|e| malformed(&e))?;
-        if request.get_ref().transfer {
-            // Release 0.4 does not name the leader that hands over. Assuming the current one is
-            // safe, because no read relies on a leader's lease.
-            rpc.leadership_transfer_from.get_or_insert(self.raft.metrics().borrow_watched().vote);
-        }
-
+        let rpc = wire::read_vote_request(request.get_ref()).map_err(|e| malformed(&e))?;
         let reply = self.raft.vote(rpc).await.map_err(|e| stopped(&e))?;
         Ok(Response::new(wire::vote_reply(&reply)))
     }

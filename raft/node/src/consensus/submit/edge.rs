@@ -1,16 +1,18 @@
 //! Refuses envelopes that no replica would accept, so that strangers cannot fill the log, or cause
 //! an alarm against the leader. Every replica checks each entry again when it applies it.
 //!
-//! It also refuses some changes of sign-ins that replicas accept until a later format is on.
+//! Below [`MIN_FORMAT`], it also refuses most changes of users. Replicas would apply them by the rules
+//! of that format, which no preview knows.
 
 use std::sync::Arc;
 
 use verbund_identity::{
     Authentication, Envelope, SignatureVerifier as _, Statement, is_fixed_form,
 };
-use verbund_machine::State;
-use verbund_model::Refusal;
+use verbund_machine::{MIN_FORMAT, State};
 use verbund_model::phrase::{self, Phrase};
+use verbund_model::resource::KeyOwner;
+use verbund_model::{Command, Refusal};
 
 use super::SubmitError;
 use crate::consensus::read::Reads;
@@ -86,6 +88,10 @@ impl Edge {
         }
 
         State::check_statement_form(&envelope, &statement)?;
+        let is_user = matches!(registered.owner, KeyOwner::User { .. });
+        if state.format() < MIN_FORMAT && is_user && !may_precede_upgrade(&statement.command) {
+            return Err(Refusal::NotEnabled { what: phrase::commands_of_format(MIN_FORMAT) });
+        }
         // Replicas would only report the envelope as malformed. Here the author gets a helpful
         // reason.
         if let Some(format) = state.lacks_format(&statement.command) {
@@ -99,7 +105,20 @@ impl Edge {
             let reason = phrase::unknown_format(format, known);
             return Err(Refusal::Invalid { field: "action.switchOn.format".to_owned(), reason });
         }
-        state.check_lending_early(&key, &statement.command)?;
         Ok(statement)
     }
+}
+
+/// Returns true for the commands that users may need before coordinators can switch on a format. All
+/// nodes must answer for that, and enough coordinators must have their keys. A stolen key cannot wait.
+const fn may_precede_upgrade(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::OpenSession {}
+            | Command::UpdateNode { .. }
+            | Command::RemoveNode { .. }
+            | Command::AppointCoordinators { .. }
+            | Command::WithdrawAppointment { .. }
+            | Command::RevokeUserKey { .. }
+    )
 }

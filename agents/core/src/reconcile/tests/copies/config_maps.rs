@@ -1,7 +1,6 @@
 //! ConfigMaps are copied like Secrets, also those that the manifests create.
 
 use super::*;
-use crate::older::make_readable;
 
 const ID: &str = "configmap/history";
 
@@ -143,60 +142,5 @@ fn manifest_never_replaces_a_copy_that_cannot_be_opened() {
         assert_eq!(sealed(&settle(&mut toy, &active, HELD)), []);
         assert_eq!(done(&toy), None);
         assert_eq!(toy.pods.contains_key("web-0"), from == "alpha");
-    }
-}
-
-#[test]
-fn old_agent_only_copies_the_secrets_of_a_copy_that_it_cannot_read() {
-    let plain = with_claim(DesiredRole::Active, 1);
-    assert_eq!(make_readable(&plain), None);
-
-    let data = [("a".to_owned(), SecretText::new(&vec![0; 900 << 10]))].into();
-    let (name, content) = ("large".parse().unwrap(), SecretContent::Opened { data });
-    let secrets = [DesiredSecret { name, stamp: "1-1".to_owned(), content }].into();
-    let large = DesiredCopy { secrets, ..plain.clone() };
-
-    let mut hook = config_map();
-    hook["metadata"]["annotations"] = json!({ names::HOOK: "pre-upgrade" });
-    let [hook, empty] = [hook, empty_secret()]
-        .map(|more| copying(DesiredRole::Active, 1, "data", &[application(), claim(), more]));
-
-    for copy in [listing(DesiredRole::Active, 1, "nothing"), large, hook, empty] {
-        let readable = make_readable(&copy).unwrap();
-        let json = serde_json::to_string(&readable).unwrap();
-        assert!(json.len() < 1 << 20 && !json.contains(r#""configMaps""#));
-
-        let mut toy = Toy::default();
-        settle(&mut toy, &plain, HELD);
-        let actions = round(&mut toy, &readable, HELD);
-        assert_eq!(acts(&actions), ["report"]);
-        assert!(format!("{:?}", phase(&actions)).contains("too old"), "{actions:?}");
-
-        toy.objects.insert(copied::key(&readable, "db-app"), secret("changed"));
-        assert_eq!(sealed(&round(&mut toy, &readable, HELD)), [("db-app", false)]);
-    }
-}
-
-#[test]
-fn old_agent_neither_copies_nor_reports_claims_of_a_workload_with_snapshots() {
-    for role in [DesiredRole::Active, DesiredRole::Standby] {
-        let mut copy = with_claim(role, 1);
-        let wanted = copy.data.as_mut().unwrap();
-        wanted.data.snapshots = serde_json::from_value(json!([{ "claim": "db" }])).unwrap();
-        let log = wanted.log.as_mut().unwrap();
-        let trouble = Some(FileTrouble::CheckFailed);
-        log.volumes.insert("db".to_owned(), None);
-        log.clusters.insert(log.source.clone(), Files { trouble, ..Files::default() });
-        assert!(crate::files::log(&copy).is_some(), "control");
-
-        let readable = make_readable(&copy).unwrap();
-        let json = serde_json::to_string(&readable).unwrap();
-        assert!(!json.contains(r#""snapshots""#) && !json.contains("checkFailed"), "{json}");
-        assert!(json.contains("too old for data.snapshots"));
-        assert!(crate::files::log(&readable).is_none());
-
-        let mut toy = Toy::default();
-        round(&mut toy, &readable, HELD);
-        assert!(toy.objects.keys().all(|key| key.kind.kind != "Deployment"));
     }
 }

@@ -43,7 +43,7 @@ fn late_demotion_is_given_up_only_if_the_standby_has_every_row() {
         });
         let measuring =
             Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
-        site.copy.database.as_mut().unwrap().measuring = Some(measuring);
+        site.copy.database.as_mut().unwrap().measuring = measuring;
         site.follow(DesiredRole::Stopping, 1, Replication { state, ..log("alpha", "beta") });
 
         observer.is_demotion_late(&site.copy, 0);
