@@ -6,7 +6,7 @@ variables:
   WAIT: 10m                                               # for each cluster
 
 release:
-  image: registry.example/verbund-job:0.5.0               # from make job-image, with kustomize
+  image: registry.example/verbund-job:0.6.0               # from make job-image, with kustomize
   rules: [{if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH}]
   resource_group: production                              # one release at a time
   timeout: 30m                                            # also the token's lifetime
