@@ -93,7 +93,10 @@ impl Exclusions {
             turn: AtomicUsize::new(1),
             has_tried_key: AtomicBool::new(false),
         };
-        exclusions.load();
+        if let Some(error) = exclusions.load() {
+            let (path, reason) = (exclusions.directory.display().to_string(), error.to_string());
+            crate::say(&t!("excluded-not-read", path = path, reason = reason));
+        }
         exclusions
     }
 
@@ -180,15 +183,23 @@ impl Exclusions {
         files::create(&path, bytes).is_ok() || path.exists()
     }
 
-    /// Reads the files that other processes have added.
-    fn load(&self) {
-        for entry in std::fs::read_dir(&self.directory).into_iter().flatten().flatten() {
+    /// Reads the files that other processes have added, as far as possible. Returns the last error.
+    fn load(&self) -> Option<std::io::Error> {
+        use std::io::ErrorKind::{NotADirectory, NotFound};
+        let read = |entry: std::fs::DirEntry| {
             let name = entry.file_name().to_string_lossy().into_owned();
             let is_read = self.known.borrow().files.contains(&name);
-            if !is_read && let Ok(bytes) = files::read_bytes(&entry.path(), MAX_FILE) {
-                self.read(name, &bytes);
+            if !is_read {
+                self.read(name, &files::read_bytes(&entry.path(), MAX_FILE)?);
             }
-        }
+            Ok(())
+        };
+
+        let errors = match std::fs::read_dir(&self.directory) {
+            Ok(entries) => entries.filter_map(|entry| entry.and_then(read).err()).collect(),
+            Err(error) => vec![error],
+        };
+        errors.into_iter().rfind(|error| !matches!(error.kind(), NotFound | NotADirectory))
     }
 
     /// Uses a file's content. Ignores damaged files, and those for other pins.

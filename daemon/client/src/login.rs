@@ -47,7 +47,9 @@ pub(super) struct CachedLogin {
     /// The certificate's private scalar, base64url.
     scalar: String,
     /// The request for which the certificate was issued. It proves to other sites that the
-    /// registered key has signed for the certificate's key. Older files do not contain it.
+    /// registered key has signed for the certificate's key. A file without it leads to a new
+    /// login.
+    // STORED: file_without_the_request_is_read
     #[serde(default)]
     login: Option<LoginRequest>,
 }
@@ -146,8 +148,8 @@ impl Client {
     }
 
     /// Returns the certificate's key, which signs questions, and the request that the registered
-    /// key has signed for it. Returns `None` if there is no certificate, or if an older release
-    /// stored it without the request.
+    /// key has signed for it. Returns `None` if there is no certificate, or if its file lacks the
+    /// request.
     pub(super) fn asker(&self) -> Result<Option<(SoftwareKey, LoginRequest)>, Failure> {
         let Some(cached) = self.cached_login()? else { return Ok(None) };
         let Some(login) = cached.login.clone() else { return Ok(None) };
@@ -268,4 +270,17 @@ fn pem(tag: &str, der: &[u8]) -> String {
         .map(|line| String::from_utf8_lossy(line) + "\n")
         .collect::<String>();
     format!("-----BEGIN {tag}-----\n{lines}-----END {tag}-----\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn file_without_the_request_is_read() {
+        let file = r#"{"chain": "c", "notAfter": 7, "scalar": "s"}"#;
+        let cached: CachedLogin = serde_json::from_str(file).unwrap();
+
+        assert!(cached.not_after == 7 && cached.login.is_none());
+    }
 }

@@ -48,15 +48,14 @@ impl Client {
         })
     }
 
-    /// Returns the placement at the end of a move. Returns `None` if the site does not tell, as one
-    /// of an older release.
+    /// Returns the placement at the end of a move.
     pub async fn end_of_move(
         &self,
         workload: &WorkloadName,
         how: Move,
         to: Option<&ClusterName>,
-    ) -> Option<Placement> {
-        self.settled(self.move_path(workload, how, to)).await
+    ) -> Result<Placement, Failure> {
+        self.settled(workload, self.move_path(workload, how, to)).await
     }
 
     /// Like [`Self::end_of_move`], for a move away from a cluster that will be cordoned first.
@@ -65,14 +64,15 @@ impl Client {
         workload: &WorkloadName,
         from: &ClusterName,
         to: &ClusterName,
-    ) -> Option<Placement> {
+    ) -> Result<Placement, Failure> {
         let path = self.move_path(workload, Move::Relocate, Some(to));
-        self.settled(format!("{path}&cordoned={}", escape(from.as_str()))).await
+        self.settled(workload, format!("{path}&cordoned={}", escape(from.as_str()))).await
     }
 
-    async fn settled(&self, path: String) -> Option<Placement> {
-        let answer = self.read::<DryRun>(&(path + "&settled=true")).await;
-        Some(answer.ok()?.ok()?.value.plan.placement)
+    async fn settled(&self, workload: &WorkloadName, path: String) -> Result<Placement, Failure> {
+        let answer = self.read::<DryRun>(&(path + "&settled=true")).await?;
+        let tried = t!("client-planning", workload = workload.as_str());
+        Ok(answer.map_err(|error| error.failure(tried))?.value.plan.placement)
     }
 
     fn move_path(
@@ -89,10 +89,9 @@ impl Client {
     /// Returns the enabled log formats, and the formats that each node supports.
     pub async fn formats(&self) -> Result<Formats, Failure> {
         let answer: Result<Read<Formats>, ApiError> = self.read("/v1/formats").await?;
-        answer.map(|read| self.warn_if_stale(read).value).map_err(|error| match error.kind() {
-            Some(ProblemKind::NoSuchPath) => Failure::new(t!("upgrade-older-daemon")),
-            _ => error.failure(t!("upgrade-asking")),
-        })
+        answer
+            .map(|read| self.warn_if_stale(read).value)
+            .map_err(|error| error.failure(t!("upgrade-asking")))
     }
 
     /// Returns, for each cluster, the rules that prevent the workload from running there.

@@ -34,6 +34,7 @@ const OTHER_SITES_TIMEOUT: Duration = Duration::from_secs(1);
 /// Number of single resources that are requested at the same time.
 const AT_ONCE: usize = 32;
 const STATUS: &str = "/v1/status";
+// SKEW(0.5): its daemons send the delays only on request.
 const WITH_DELAYS: &str = "/v1/status?delays=true";
 
 /// A value that was read, and the state that contained it.
@@ -102,7 +103,7 @@ impl Client {
         }
     }
 
-    /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the
+    /// Returns all resources of a kind. Returns none, with index 0, if the daemon does not know the
     /// kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
         self.list_some(kind, "", &[]).await
@@ -380,12 +381,11 @@ impl Client {
     }
 
     /// Like [`Client::audit_export`], but returns only the records after a head that was verified.
-    /// Fails if the site runs an earlier release.
     pub async fn audit_export_after(&self, head: &Head) -> Result<hyper::body::Incoming, Failure> {
         self.exported(&format!("after={}&chain={}", head.index, head.chain)).await
     }
 
-    /// Starts a short backup. Fails if the site runs an earlier release.
+    /// Starts a short backup.
     pub async fn short_backup(&self) -> Result<hyper::body::Incoming, Failure> {
         self.exported("manifest=true&short=true").await
     }

@@ -210,7 +210,7 @@ async fn list_reads_all_pages() {
 }
 
 #[tokio::test]
-async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
+async fn kind_that_the_daemon_does_not_know_is_an_empty_list() {
     let site = Site::start().await;
     let client = site.client(LONG);
     let no_such_path =
@@ -223,17 +223,25 @@ async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
 }
 
 #[tokio::test]
-async fn watch_works_at_a_daemon_that_cannot_omit() {
+async fn daemon_below_the_minimum_format_is_refused() {
     let site = Site::start().await;
-    let (omit, mut is_live) = (verbund_api::wire::Omit::ALL, false);
-    let each = |item| {
-        is_live = matches!(item, Watched::Live);
-        Ok(false)
-    };
+    site.name_format(Some(verbund_machine::MIN_FORMAT - 1));
 
-    site.client(LONG).watch_at(Consistency::Stale, &[], &omit, None, each).await.unwrap();
+    let refusal = site.client(LONG).list(Kind::Zone).await.unwrap_err().to_string();
+    assert!(refusal.contains(&verbund_texts::t!("problem-daemon-too-old-remedy")), "{refusal}");
+}
 
-    assert!(is_live);
+// SKEW(0.5): its answers name no format.
+#[tokio::test]
+async fn daemon_that_names_no_format_must_know_hostings() {
+    let site = Site::start().await;
+    site.name_format(None);
+    assert!(site.client(LONG).list(Kind::Zone).await.unwrap().value.is_empty());
+
+    let unknown = verbund_api::Problem::with_detail(ProblemKind::NoSuchPath, || "no".to_owned());
+    site.refuse_lists(unknown.with("kinds", vec!["sites"]));
+    let refusal = site.client(LONG).list(Kind::Zone).await.unwrap_err().to_string();
+    assert!(refusal.contains(&verbund_texts::t!("problem-daemon-too-old-remedy")), "{refusal}");
 }
 
 #[tokio::test]

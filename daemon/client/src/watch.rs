@@ -55,7 +55,7 @@ impl Client {
     }
 
     /// Like [`Client::watch`], but `consistency` determines how current the first state must be.
-    /// Only daemons of earlier releases send the parts in `omit`.
+    /// The site leaves out the parts in `omit`.
     pub async fn watch_at(
         &self,
         consistency: Consistency,
@@ -74,7 +74,7 @@ impl Client {
         &self,
         consistency: Consistency,
         kinds: &[Kind],
-        mut omit: &[Omit],
+        omit: &[Omit],
         beginning: Option<String>,
         mut each: impl FnMut(Watched) -> Result<bool, Failure>,
     ) -> Result<(), Failure> {
@@ -105,11 +105,6 @@ impl Client {
 
             if error.field(SHARE_CHANGED_FIELD).is_some() {
                 at = Position::default();
-                continue;
-            }
-
-            if error.kind() == Some(ProblemKind::BadQuery) && !omit.is_empty() {
-                omit = &[];
                 continue;
             }
 

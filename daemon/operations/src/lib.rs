@@ -19,5 +19,6 @@ pub mod rules;
 pub mod services;
 pub mod shell;
 pub mod status;
+pub mod unread;
 pub mod web;
 pub mod workloads;

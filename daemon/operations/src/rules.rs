@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::StreamExt as _;
-use verbund_api::ProblemKind;
 use verbund_api::wire::{ReportAnswer, ReportQuery};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
@@ -105,10 +104,9 @@ pub async fn report(
     let (name, deadline) = (subject.name(), tokio::time::Instant::now() + MEASURING_TIMEOUT);
 
     loop {
-        let answer = client.report(&query).await?.map_err(|error| match error.kind() {
-            Some(ProblemKind::NoSuchPath) => Failure::new(t!("rules-daemon-older")),
-            _ if run.is_some() => error.failure(t!("rules-tried-measuring", name = name)),
-            _ => error.failure(t!("rules-tried", name = name)),
+        let answer = client.report(&query).await?.map_err(|error| match run {
+            Some(_) => error.failure(t!("rules-tried-measuring", name = name)),
+            None => error.failure(t!("rules-tried", name = name)),
         })?;
 
         match answer {

@@ -13,17 +13,19 @@ mod pod_security;
 mod rules;
 mod sites;
 mod standbys;
+mod survey;
 mod waiting;
 
 pub use machine::{own_site_excluded, with_own};
 pub use placings::issues as issues_of_placings;
-pub use rules::issues as issues_of_rules;
 use serde::Serialize;
 pub use standbys::gaps as standby_gaps;
+pub use survey::{Survey, format_alarm};
 pub use verbund_api::silence::{HEARD_MS, SILENT_MS};
 use verbund_api::status::{NO_LEASE, Notice, Role, SiteStatus};
 use verbund_api::{Status, size};
 use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_errors::phrase;
 use verbund_model::view::Kind;
 use verbund_model::{KeyId, Phrase, SiteName};
@@ -133,11 +135,28 @@ pub struct StatusIssue {
     pub is_about_workloads: bool,
     /// The node's name for it, if it is an alarm or a warning.
     pub name: Option<String>,
+    /// True if it reports a failed read.
+    pub is_unread: bool,
 }
 
 impl StatusIssue {
     fn new(severity: Severity, text: String) -> Self {
-        Self { severity, text, plain: None, about: None, is_about_workloads: false, name: None }
+        Self {
+            severity,
+            text,
+            plain: None,
+            about: None,
+            is_about_workloads: false,
+            name: None,
+            is_unread: false,
+        }
+    }
+
+    /// Reports a failed read, so that the status does not look as if all were well.
+    #[must_use]
+    pub fn unread(failure: &Failure) -> Self {
+        let text = t!("status-unread", reason = failure.problem());
+        Self { is_unread: true, ..Self::warning(text) }
     }
 
     fn of_notice(severity: Severity, told: &Notice) -> Self {
@@ -405,6 +424,7 @@ pub fn example() -> Status {
         ],
         "voters": [1, 2], "learners": [], "head": null, "checkpoint": 0, "certificateNotAfter": 90_000_000_u64,
         "disk": { "total": 1_099_511_627_776_u64, "free": 549_755_813_888_u64, "lowWater": 1, "writesRefused": false },
+        "coordinators": { "version": 1, "threshold": 1, "keys": [] },
         "notes": [], "warnings": [], "alarms": [],
     }))
     .unwrap()

@@ -115,10 +115,9 @@ fn kinds(callers: &[&Caller], subscriptions: &[&Subscription]) -> Vec<Kind> {
     let signs_in = callers.iter().any(|caller| caller.sign_in.is_some());
     let has_alerts = subscriptions.iter().any(|one| one.has_alerts());
 
-    // Pages read the history of an order, stored data and outages themselves. Older sites know no
-    // sign-ins.
+    // Pages read the history of an order themselves.
     let is_needed = |kind: &Kind| match kind {
-        Kind::OrderEvent | Kind::StoredData | Kind::Outage | Kind::Hosting => false,
+        Kind::OrderEvent => false,
         Kind::SignIn => signs_in,
         _ if has_alerts && alerts::KINDS.contains(kind) => true,
         _ => has_pages || facts::KINDS.contains(kind) || own.contains(kind),

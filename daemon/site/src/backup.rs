@@ -89,6 +89,7 @@ impl Backup {
     /// Returns true if the genesis, the hash of the `members`, or the node's key in the directory
     /// `from` proves the backup's state. A short backup must be proven. Others need not, because
     /// earlier releases have made them at sites that remove old records.
+    // STORED: whole_backup_needs_no_proof_of_origin
     pub fn check_origin(&self, from: &Path, members: Option<Hash>) -> Result<bool, Failure> {
         let (report, path) = (&self.report, keys_directory(from).join("node.key"));
         check_members(report, members)?;
@@ -191,5 +192,26 @@ impl Backup {
             restoring.checkpoint(last, &heads)?;
         }
         Ok(restoring.finish(&self.state)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use verbund_audit::world::World;
+
+    use super::*;
+
+    #[test]
+    fn whole_backup_needs_no_proof_of_origin() {
+        let (export, options) = (World::shared().export(), Options::default());
+        let (report, state) =
+            verify_state(&export[..], &options, &AwsVerifier, &mut |_, _| {}).unwrap();
+        let report = Report { anchored: Anchored::Head(report.head), ..report };
+        let mut backup = Backup { report, file: tempfile::tempfile().unwrap(), start: None, state };
+        let no_keys = tempfile::tempdir().unwrap();
+
+        assert!(!backup.check_origin(no_keys.path(), None).unwrap());
+        backup.report.is_short = true;
+        assert!(backup.check_origin(no_keys.path(), None).is_err());
     }
 }

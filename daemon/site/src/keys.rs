@@ -51,15 +51,17 @@ pub fn new_in_token(
     Ok(Token::open(uri, pin)?.generate(object, label)?)
 }
 
-/// Reads all keys in a directory, sorted by path.
+/// Reads all keys in a directory, sorted by path. Prints why a file `*.key` cannot be read.
 pub fn in_directory(directory: &Path) -> Result<Vec<StoredKey>, Failure> {
     let mut keys = Vec::new();
     for entry in std::fs::read_dir(directory)? {
         let path = entry?.path();
-        if path.is_file()
-            && let Ok(key) = StoredKey::read(&path)
-        {
-            keys.push(key);
+        match path.is_file().then(|| StoredKey::read(&path)) {
+            Some(Ok(key)) => keys.push(key),
+            Some(Err(error)) if path.extension().is_some_and(|ending| ending == "key") => {
+                verbund_client::say(&verbund_operations::unread::text(&error.into()));
+            }
+            Some(Err(_)) | None => {}
         }
     }
     keys.sort_by(|a, b| a.path().cmp(b.path()));

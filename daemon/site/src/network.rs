@@ -15,6 +15,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::Kind;
 use verbund_model::{NodeId, SiteName};
+use verbund_operations::unread;
 use verbund_operations::workloads::connections::{self, DataConnection};
 use verbund_texts::{Lang, t};
 use verbund_tls::{Alpn, Dialer, Pin, Pinned, Proxy, ProxyAuth};
@@ -74,7 +75,7 @@ impl Peers {
             Some(client) => match Self::from_state(client).await {
                 Err(failure) if enrolment.is_none() => return Err(failure),
                 // No site answers. That may be what the user wants to examine.
-                read => read.unwrap_or_default(),
+                read => unread::or_warn(read),
             },
             None => Self { source: t!("network-nothing"), ..Self::default() },
         };
@@ -123,7 +124,7 @@ impl Peers {
         let federation = client.list_stale(Kind::Federation).await?;
         let federation =
             federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
-        let data = connections::read(client).await;
+        let data = connections::read(client).await?;
         let zones = client.list_stale(Kind::Zone).await?;
         let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
 

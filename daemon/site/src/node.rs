@@ -151,15 +151,15 @@ pub(crate) fn copy_site_keys(from: &Path, to: &Path) -> Result<(), Failure> {
     let fixed = ["site.json", "root.pem", "ca.key", "ca.csr", "ca.pem", "ca.active", "sealing.key"]
         .map(str::to_owned);
     // During a rotation, there are further issuing CAs and sealing keys.
-    let further =
-        std::fs::read_dir(from)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+    let entries: Vec<_> = std::fs::read_dir(from)?.collect::<Result<_, _>>()?;
+    let further = entries.iter().filter_map(|entry| entry.file_name().into_string().ok());
 
     for name in fixed
         .into_iter()
         .chain(further.filter(|name| name.starts_with("ca-") || name.starts_with("sealing-")))
     {
         let (from, to) = (from.join(&name), to.join(&name));
-        if !from.exists() {
+        if !from.try_exists()? {
             continue;
         }
         let bytes = std::fs::read(&from)?;

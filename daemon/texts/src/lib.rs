@@ -123,7 +123,7 @@ static TEXTS: [OnceLock<FluentBundle<FluentResource>>; 2] = [OnceLock::new(), On
 /// English and German messages that override those of the program.
 static REPLACED: OnceLock<[&str; 2]> = OnceLock::new();
 
-/// Overrides messages, for tests that compare with texts of earlier releases. Must be called before
+/// Overrides messages, for tests that compare with recorded texts. Must be called before
 /// the first text is created.
 pub fn replace_messages(english: &'static str, german: &'static str) {
     let _ = REPLACED.set([english, german]);

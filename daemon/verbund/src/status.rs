@@ -12,10 +12,9 @@ use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_operations::documents::duration::Span;
-use verbund_operations::members::upgrade;
 use verbund_operations::status::{
-    Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings,
-    judge, notice, own_site_excluded, role, to_prove, to_sign, verdict, with_own,
+    Elsewhere, SILENT_MS, StatusIssue, Survey, Waiting, Waits, is_excluded, notice,
+    own_site_excluded, role, to_prove, to_sign, verdict, with_own,
 };
 use verbund_operations::workloads::kept::Stored;
 use verbund_texts::{age, local, t};
@@ -73,31 +72,14 @@ async fn show(
     client: &Client,
     (status, others): &(Status, Vec<Status>),
 ) -> Result<Exit, Failure> {
-    let waiting = async {
-        if is_excluded(status) {
-            return Waiting::default();
-        }
-        let (waiting, formats) = tokio::join!(Waiting::read(client), client.formats());
-        // An older daemon cannot answer the question about formats.
-        Waiting { upgrade: formats.ok().as_ref().and_then(upgrade::waits), ..waiting }
-    };
-
-    let stored =
-        async { if is_excluded(status) { Stored::default() } else { Stored::read(client).await } };
-
-    let (mut placings, waiting, stored) = tokio::join!(
-        Box::pin(issues_of_placings(client, status)),
-        Box::pin(waiting),
-        Box::pin(stored)
-    );
-    placings.extend(verbund_operations::status::issues_of_rules(client, status, others).await);
-
-    let elsewhere = elsewhere(status, others);
-    let mut issues = with_own(client, status, judge(status, &elsewhere, placings));
+    let Survey { ref status, elsewhere, issues, waiting, stored } =
+        Survey::read(client, client.formats(), status, others).await;
+    let mut issues = with_own(client, status, issues);
     issues.splice(0..0, to_sign(&waiting).into_iter().chain(to_prove(status, client.known_key())));
 
     let share = client.share().map(Share::as_str);
-    app.output.value(&Everywhere { status, share, elsewhere, stored: &stored }, || {
+    let unread = issues.iter().filter(|issue| issue.is_unread).map(|issue| &*issue.text).collect();
+    app.output.value(&Everywhere { status, share, elsewhere, unread, stored: &stored }, || {
         screen((status, client.share()), &issues, &waiting, &stored, app.output.paint())
     })?;
     Ok(verdict(&issues))
@@ -113,6 +95,9 @@ struct Everywhere<'a> {
     share: Option<&'static str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     elsewhere: Vec<Elsewhere>,
+    /// The failed reads.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    unread: Vec<&'a str>,
     #[serde(flatten)]
     stored: &'a Stored,
 }

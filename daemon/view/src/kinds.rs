@@ -22,7 +22,7 @@ use crate::{Cell, Table, numbers};
 pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
     let resources: Vec<&Resource> = resources.iter().map(Borrow::borrow).collect();
     let kinds: std::collections::BTreeSet<Kind> = resources.iter().map(|r| r.kind).collect();
-    // Scripts of earlier releases read the table of drafts, so that one stays as it was.
+    // Drafts have no plans, so the columns of offers would be empty.
     let has_offers = resources
         .iter()
         .any(|one| one.kind == Kind::CatalogueEntry && one.spec["document"]["plans"].is_array());

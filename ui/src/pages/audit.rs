@@ -41,7 +41,7 @@ pub async fn sheet(ui: &WebUi, input: &Input) -> Result<Done, Failure> {
 }
 
 pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
-    let from = search::skipped(input).unwrap_or(0);
+    let from = search::first_row(input);
     let filter = filter(input, Some(from..from.saturating_add(search::ROWS)))?;
     let unverified = ui.record.unverified(ui).await;
 

@@ -33,7 +33,10 @@ pub fn nameless(ui: &WebUi) -> Option<Block> {
 /// register a key.
 pub async fn sealing(ui: &WebUi) -> Vec<Block> {
     let Ok(federation) = federation(ui) else { return Vec::new() };
-    let Ok(readers) = Readers::read(&ui.live, &federation).await else { return Vec::new() };
+    let readers = match Readers::read(&ui.live, &federation).await {
+        Ok(readers) => readers,
+        Err(failure) => return vec![super::status::unread(&failure)],
+    };
     let Some(who) = readers.lacking(None).filter(|_| decides(ui)) else { return Vec::new() };
     let (action, button) =
         ("/coordinators/sealing-key".to_owned(), t!("page-register-sealing-key"));

@@ -63,8 +63,8 @@ pub fn of_workloads(shop: &Shop<'_>) -> Option<Block> {
 }
 
 /// Returns the time of the provider's newest reply to an open incident of an order, unless the
-/// customer has answered it. Returns `None` if no site answers.
-pub async fn reply(shop: &Shop<'_>, order: &Order) -> Option<Millis> {
+/// customer has answered it.
+pub async fn reply(shop: &Shop<'_>, order: &Order) -> Result<Option<Millis>, Failure> {
     let live = &shop.ui.live;
     let incidents = live.typed::<Incident>(Kind::Incident);
     let open = incidents.iter().filter(|one| !one.resolved && one.workload == order.name);
@@ -86,5 +86,5 @@ pub async fn reply(shop: &Shop<'_>, order: &Order) -> Option<Millis> {
         });
         Ok::<_, Failure>(replied.max())
     };
-    *live.remembered(format!("replies to {versions:?}"), &[], read).await.ok()?
+    Ok(*live.remembered(format!("replies to {versions:?}"), &[], read).await?)
 }

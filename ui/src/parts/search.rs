@@ -21,14 +21,8 @@ pub fn form(to: &str, input: &Input) -> Block {
 }
 
 /// Returns the number of rows before those on the page.
-pub fn skipped(input: &Input) -> Option<usize> {
-    input.get("skip").parse().ok()
-}
-
-/// Like [`skipped`], but also reads addresses of earlier releases. Not for the audit log, where
-/// `from` is a filter.
 pub fn first_row(input: &Input) -> usize {
-    skipped(input).or_else(|| input.get("from").parse().ok()).unwrap_or(0)
+    input.get("skip").parse().unwrap_or(0)
 }
 
 /// Returns links to the previous and the next rows, if there are any.

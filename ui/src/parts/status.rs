@@ -1,5 +1,6 @@
 //! The issues in the status, and exclusions that wait for signatures.
 
+use verbund_client::failure::Failure;
 use verbund_model::view::Kind;
 use verbund_operations::rules::RULES_BROKEN;
 use verbund_operations::status::{StatusIssue, Waiting, Waits};
@@ -24,6 +25,11 @@ pub fn line(issue: &StatusIssue) -> Cell {
         }
         _ => cell,
     }
+}
+
+/// Shows a failed read, in place of the part that is missing.
+pub fn unread(failure: &Failure) -> Block {
+    Block::alert(Tone::Warning, verbund_operations::unread::text(failure))
 }
 
 /// Shows the exclusions that wait for signatures.

@@ -32,7 +32,7 @@ use crate::server::drills::Drills;
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 /// A status that is older is marked as outdated, and nobody should base decisions on it.
 const STALE_MS: Millis = 6_000;
-/// How often pages are updated without a change, and a watch for an unknown kind is tried again.
+/// How often pages are updated without a change.
 const DETAILS_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How long pages are updated frequently after the user has changed something.
@@ -55,16 +55,13 @@ pub struct Known {
     /// True if the mirror has all closed changes and incidents.
     has_closed: bool,
     fetched: Mutex<Fetched>,
-    /// A watch of all kinds leaves these out, so they have their own.
-    data_copies: Mirror,
-    stored_data: Mirror,
-    outages: Mirror,
-    hostings: Mirror,
     last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites.
     others: Mutex<Polled<Vec<Status>>>,
     losses: Mutex<Polled<Vec<SiteLoss>>>,
     formats: Mutex<Polled<Option<Formats>>>,
+    /// Why the last requests for the formats and for the losses have failed.
+    unread: Mutex<[Option<String>; 2]>,
     update_error: Mutex<Option<String>>,
     version: watch::Sender<u64>,
     /// Until when pages are updated frequently, because the user waits for something that is not in
@@ -110,7 +107,7 @@ impl Known {
 
     /// Keeps up to date what is not in the caller's mirror. Never returns.
     pub async fn follow_beside(&self, client: &Client) {
-        tokio::join!(self.poll_status(client), self.watch_later_kinds(client));
+        tokio::join!(self.poll_status(client), self.poll_formats(client));
     }
 
     /// Returns a receiver that is notified of each change.
@@ -162,6 +159,11 @@ impl Known {
         self.formats.lock().show().clone()
     }
 
+    /// Returns why [`Self::formats`] and [`Self::losses`] are missing or outdated.
+    pub fn unread(&self) -> Vec<Failure> {
+        self.unread.lock().iter().flatten().map(Failure::new).collect()
+    }
+
     /// Returns why the state cannot be updated at the moment.
     pub fn update_error(&self) -> Option<String> {
         self.update_error.lock().clone()
@@ -194,6 +196,7 @@ impl Known {
             self.watch(client),
             self.poll_status(client),
             self.poll_details(client),
+            self.poll_formats(client),
             self.tick(),
             client.follow_sites()
         );
@@ -213,6 +216,9 @@ impl Known {
     }
 
     async fn watch(&self, client: &Client) {
+        let kinds: Vec<Kind> =
+            Kind::ALL.iter().copied().filter(|kind| is_mirrored(*kind)).collect();
+
         loop {
             self.begin_watch();
             let each = |item: Watched| {
@@ -233,64 +239,28 @@ impl Known {
             tokio::select! {
                 // Old data is good enough here: pages show its age, and data for decisions is
                 // requested again.
-                ended = client.watch_at(Consistency::Stale, &[], &Omit::ALL, None, each) => {
+                ended = client.watch_at(Consistency::Stale, &kinds, &Omit::ALL, None, each) => {
                     if let Err(failure) = ended {
                         self.update_error.lock().replace(failure.problem().to_owned());
                     }
                     tokio::time::sleep(STATUS_INTERVAL).await;
                 }
                 () = self.site_changed.notified() => {}
-                () = self.watch_later_kinds(client) => {}
             }
         }
     }
 
-    /// Never returns.
-    async fn watch_later_kinds(&self, client: &Client) {
-        tokio::join!(
-            self.watch_kind(client, Kind::DataCopy),
-            self.watch_kind(client, Kind::StoredData),
-            self.watch_kind(client, Kind::Outage),
-            self.watch_kind(client, Kind::Hosting)
-        );
-    }
-
-    async fn watch_kind(&self, client: &Client, kind: Kind) {
-        let mirror = self.mirror_of(kind);
+    async fn poll_formats(&self, client: &Client) {
         loop {
-            mirror.begin_watch();
-            let each = |item: Watched| {
-                let is_first_state = matches!(item, Watched::Resource(_));
-                mirror.see(item);
-                if !is_first_state {
-                    self.changed();
-                }
-                Ok(true)
-            };
+            tokio::time::sleep(STATUS_INTERVAL).await;
+            let Some(last) = self.last_status() else { continue };
 
-            // Daemons of earlier releases do not know the kind.
-            let _unknown = client.watch_at(Consistency::Stale, &[kind], &[], None, each).await;
-            tokio::time::sleep(DETAILS_INTERVAL).await;
-        }
-    }
-
-    /// As [`Mirror::one`], and also finds hostings, which have a watch of their own.
-    pub fn one(&self, kind: Kind, name: &str) -> Option<Arc<Resource>> {
-        self.resources.one(kind, name).or_else(|| self.hostings.one(kind, name))
-    }
-
-    /// As [`Mirror::mentioning`], and also finds hostings.
-    pub fn mentioning(&self, kind: Kind, wanted: &str) -> Vec<String> {
-        [self.resources.mentioning(kind, wanted), self.hostings.mentioning(kind, wanted)].concat()
-    }
-
-    fn mirror_of(&self, kind: Kind) -> &Mirror {
-        match kind {
-            Kind::DataCopy => &self.data_copies,
-            Kind::StoredData => &self.stored_data,
-            Kind::Outage => &self.outages,
-            Kind::Hosting => &self.hostings,
-            _ => &self.resources,
+            if self.formats.lock().is_due(now(), last.status.sites.len()) {
+                let answer = client.formats().await;
+                self.unread.lock()[0] = answer.as_ref().err().map(|one| one.problem().to_owned());
+                self.formats.lock().set(now(), answer.ok().map(Some));
+                self.changed();
+            }
         }
     }
 
@@ -349,22 +319,18 @@ impl Known {
     async fn ask_details(&self, client: &Client, status: &Status) -> bool {
         let sites = status.sites.len();
         let others = self.others.lock().is_due(now(), sites);
-        let formats = self.formats.lock().is_due(now(), sites);
         let losses = status.quorum.held && self.losses.lock().is_due(now(), sites);
 
         if others {
             let answer = client.other_statuses(&status.site).await;
             self.others.lock().set(now(), Some(answer));
         }
-        if formats {
-            let answer = client.formats().await.ok();
-            self.formats.lock().set(now(), Some(answer));
-        }
         if losses {
-            let answer = client.capacity().await.ok();
-            self.losses.lock().set(now(), answer.map(|read| read.value));
+            let answer = client.capacity().await;
+            self.unread.lock()[1] = answer.as_ref().err().map(|one| one.problem().to_owned());
+            self.losses.lock().set(now(), answer.ok().map(|read| read.value));
         }
-        others || formats || losses
+        others || losses
     }
 
     /// Updates all open pages.
@@ -387,6 +353,12 @@ impl Deref for Known {
     fn deref(&self) -> &Mirror {
         &self.resources
     }
+}
+
+/// Returns false for the history of orders, which is too large for a mirror.
+#[must_use]
+pub fn is_mirrored(kind: Kind) -> bool {
+    kind != Kind::OrderEvent
 }
 
 /// Returns a status as it looks after `old` milliseconds without an answer. No node counts as
@@ -428,27 +400,29 @@ fn summary(status: &Status) -> serde_json::Value {
 
 impl Lists for Live {
     async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
-        Ok(self.mirror_of(kind).every(kind))
+        Ok(self.resources.every(kind))
     }
 
     async fn matching(&self, kind: Kind, selector: &str) -> Result<Vec<Arc<Resource>>, Failure> {
-        // No mirror has the history of orders.
-        if kind == Kind::OrderEvent {
+        if !is_mirrored(kind) {
             return self.in_time(self.client.matching(kind, selector)).await;
         }
         self.all(kind).await
     }
 
     async fn whole_workload(&self, name: &str) -> Result<Option<Arc<Workload>>, Failure> {
-        // Lists must work while no site answers. They then lack the checks of manifests.
-        Ok(self.with_manifests(name).await.unwrap_or_default())
+        match self.with_manifests(name).await {
+            // Lists must work while no site answers. Each page then says that it is outdated.
+            Err(_) if self.is_old() => Ok(None),
+            read => read,
+        }
     }
 
     async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(
         &self,
         kind: Kind,
     ) -> Result<Vec<Arc<T>>, Failure> {
-        self.mirror_of(kind).all_typed(kind).await
+        self.resources.all_typed(kind).await
     }
 
     async fn named<T: DeserializeOwned + Send + Sync + 'static>(
@@ -456,7 +430,7 @@ impl Lists for Live {
         kind: Kind,
         name: &str,
     ) -> Result<Option<Arc<T>>, Failure> {
-        self.mirror_of(kind).named(kind, name).await
+        self.resources.named(kind, name).await
     }
 
     async fn remembered<T: Send + Sync + 'static>(
@@ -468,8 +442,8 @@ impl Lists for Live {
         self.resources.remembered(key, kinds, compute).await
     }
 
-    async fn own_organisation(&self) -> Option<OrgName> {
-        organisation_of(&*self.one(Kind::Key, &self.me.to_string())?)
+    async fn own_organisation(&self) -> Result<Option<OrgName>, Failure> {
+        Ok(self.one(Kind::Key, &self.me.to_string()).and_then(|key| organisation_of(&key)))
     }
 
     fn is_part(&self) -> bool {

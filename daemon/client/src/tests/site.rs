@@ -69,6 +69,7 @@ struct Shared {
     directory: AtomicU64,
     held: Mutex<BTreeMap<Kind, Vec<Resource>>>,
     list_problem: Mutex<Option<Problem>>,
+    format: Mutex<Option<u32>>,
 }
 
 pub struct Site {
@@ -121,6 +122,7 @@ impl Site {
             directory: AtomicU64::new(0),
             held: Mutex::default(),
             list_problem: Mutex::default(),
+            format: Mutex::new(Some(verbund_machine::FORMAT)),
         });
         tokio::spawn(serve(acceptor, Arc::clone(&shared)));
         Self { directory, shared, author, port }
@@ -206,6 +208,11 @@ impl Site {
     /// Answers all further lists with this problem.
     pub fn refuse_lists(&self, problem: Problem) {
         *self.shared.list_problem.lock().unwrap() = Some(problem);
+    }
+
+    /// Sets the log format that the answers name.
+    pub fn name_format(&self, format: Option<u32>) {
+        *self.shared.format.lock().unwrap() = format;
     }
 
     /// Sets the directory version. The state index becomes the same number.
@@ -309,7 +316,15 @@ fn router(shared: Arc<Shared>) -> Router {
         .route("/v1/directives/live", get(directives))
         .route("/v1/endless", get(endless))
         .route("/v1/{kind}", get(list))
+        .layer(axum::middleware::map_response_with_state(Arc::clone(&shared), name_format))
         .with_state(shared)
+}
+
+async fn name_format(State(shared): State<Arc<Shared>>, mut response: Response) -> Response {
+    if let Some(format) = *shared.format.lock().unwrap() {
+        response.headers_mut().insert(verbund_api::wire::VERBUND_FORMAT, format.into());
+    }
+    response
 }
 
 async fn directives(State(shared): State<Arc<Shared>>) -> Response {
@@ -403,11 +418,8 @@ async fn list(
     (headers, Json(ResourceList { api_version, kind, metadata, items })).into_response()
 }
 
-/// Sends an empty snapshot. Like release 0.4, it does not know `omit`.
-async fn watch(Query(query): Query<BTreeMap<String, String>>) -> Response {
-    if query.contains_key("omit") {
-        return problem(Problem::with_detail(ProblemKind::BadQuery, || "no".to_owned()));
-    }
+/// Sends an empty snapshot.
+async fn watch() -> Response {
     "event: bookmark\ndata: {\"index\":1,\"snapshot\":true}\n\n".into_response()
 }
 

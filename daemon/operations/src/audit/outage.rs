@@ -10,7 +10,7 @@ use verbund_audit::{Options, verify_state};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now};
 use verbund_keys::AwsVerifier;
-use verbund_machine::{AuditRecord, OUTAGES, State};
+use verbund_machine::{AuditRecord, MIN_FORMAT, State};
 use verbund_model::resource::{
     ChangeTicket, Millis, Missing, Outage, OutageCause, OutageEvent, OutageStep,
 };
@@ -294,11 +294,12 @@ impl Seen {
     }
 }
 
+/// Fails if the log format may record no outages, so that an empty list proves nothing.
 fn check_format(format: u32) -> Result<(), Failure> {
-    if format >= OUTAGES {
+    if format >= MIN_FORMAT {
         return Ok(());
     }
-    Err(Failure::new(t!("outage-format", needed = OUTAGES, format = format))
+    Err(Failure::new(t!("outage-format", needed = MIN_FORMAT, format = format))
         .remedy(t!("outage-format-remedy")))
 }
 

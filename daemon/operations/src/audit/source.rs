@@ -157,9 +157,8 @@ impl RecordCache {
     }
 }
 
-/// Extends the cached log by the entries written since. Returns `None` if nothing is cached, if the
-/// site runs an earlier release, or if its history differs, as after a recovery. The whole log must
-/// then be read.
+/// Extends the cached log by the entries written since. Returns `None` if nothing is cached, or if
+/// that fails, as after a recovery. The whole log must then be read.
 async fn continued(client: &Client, cache: &mut Option<Arc<Listed>>) -> Option<Arc<Listed>> {
     let head = cache.as_ref()?.report.head;
     let mut file = tempfile::tempfile().ok()?;

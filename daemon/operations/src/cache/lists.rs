@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
+use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole, Workload};
@@ -78,8 +79,8 @@ pub trait Lists {
     }
 
     /// Returns the organisation of the reader, if the reader is a user of one.
-    async fn own_organisation(&self) -> Option<OrgName> {
-        None
+    async fn own_organisation(&self) -> Result<Option<OrgName>, Failure> {
+        Ok(None)
     }
 
     /// Returns true if the lists that were read have only the reader's share.
@@ -127,9 +128,13 @@ impl Lists for Client {
         Ok(self.list_parts(kind, fields).await?.into_iter().map(Arc::new).collect())
     }
 
-    async fn own_organisation(&self) -> Option<OrgName> {
-        let key = self.get_stale(Kind::Key, &self.known_key()?.to_string()).await.ok()??;
-        organisation_of(&key)
+    async fn own_organisation(&self) -> Result<Option<OrgName>, Failure> {
+        let Some(own) = self.known_key() else { return Ok(None) };
+        match self.get_stale(Kind::Key, &own.to_string()).await {
+            // With need to know, a user without a role may look up no key.
+            Err(failure) if failure.kind() == Some(ProblemKind::NotAuthorised) => Ok(None),
+            key => Ok(key?.as_ref().and_then(organisation_of)),
+        }
     }
 
     fn is_part(&self) -> bool {

@@ -332,17 +332,6 @@ mod tests {
     }
 
     #[test]
-    fn workload_is_kept_without_its_manifests() {
-        let spec = json!({"rpo": 5, "manifests": [{"kind": "Service", "port": 1e300}]});
-        let workload = Resource { kind: Kind::Workload, spec, ..entry("") };
-        let mirror = Mirror::default();
-        mirror.see(Watched::Resource(Box::new(workload)));
-        mirror.see(Watched::Live);
-
-        assert_eq!(mirror.one(Kind::Workload, "a").unwrap().spec, json!({"rpo": 5}));
-    }
-
-    #[test]
     fn cached_value_is_computed_again_after_its_resources_change() {
         let mirror = mirror();
         let read = || mirror.cards()[0].title.clone();

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
-use verbund_machine::{Held, MANIFESTS, Object};
+use verbund_machine::{Held, Object};
 use verbund_model::catalogue::{MonthlyStatement, Order, SealedPart};
 use verbund_model::resource::{CatalogueEntry, Der, Millis, Versioned};
 use verbund_model::view::{Kind, Resource};
@@ -58,11 +58,7 @@ impl CachedResource {
         Self::packed(&resource).unwrap_or_else(|| Self::tree(resource))
     }
 
-    fn tree(mut resource: Resource) -> Self {
-        // Daemons of earlier releases send them.
-        if let (Kind::Workload, Some(spec)) = (resource.kind, resource.spec.as_object_mut()) {
-            spec.remove(MANIFESTS);
-        }
+    fn tree(resource: Resource) -> Self {
         Self { stored: Stored::Tree(Arc::new(resource)), listed: OnceLock::new() }
     }
 

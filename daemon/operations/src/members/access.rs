@@ -6,7 +6,6 @@ use serde_json::Value;
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_errors::phrase;
-use verbund_machine::format::NEED_TO_KNOW;
 use verbund_machine::reader::oversees;
 use verbund_model::resource::{
     Access, BadSetting, Organisation, Policy, RoleBinding, Settings, Site, User, UserRole,
@@ -30,15 +29,9 @@ pub fn settings(document: &Document) -> Result<Settings, Failure> {
 }
 
 /// Returns the effects of a new document of the policy `federation`, or of its deletion. Fails if a
-/// setting is invalid, would not count in the present log format, or if the document would end
-/// need-to-know without saying so.
+/// setting is invalid, or if the document would end need-to-know without saying so.
 pub async fn notes(client: &Client, document: Option<&Document>) -> Result<Vec<String>, Failure> {
     let new = document.map(settings).transpose()?.unwrap_or_default();
-    if !client.has_format(NEED_TO_KNOW).await? {
-        let too_early = Failure::new(t!("access-needs-format", format = NEED_TO_KNOW))
-            .remedy(t!("client-format-remedy"));
-        return if new == Settings::default() { Ok(Vec::new()) } else { Err(too_early) };
-    }
 
     let old = client.named::<Policy>(Kind::Policy, Policy::FEDERATION).await?;
     let old = old.map(|policy| Settings::read(&policy.document).0).unwrap_or_default();

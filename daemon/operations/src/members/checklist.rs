@@ -89,7 +89,7 @@ impl Checklist {
 
         // The items of others depend on hidden resources, and would look open or done by mistake.
         if lists.is_part() {
-            let own = lists.own_organisation().await;
+            let own = lists.own_organisation().await?;
             for checklist in &mut all {
                 checklist.items.retain(|item| item.owner.is_some() && item.owner == own);
                 checklist.invitations.clear();
@@ -111,7 +111,7 @@ impl Reader {
         let federations = lists.all_typed::<Federation>(Kind::Federation).await?;
         let mut keys = federations.iter().flat_map(|one| &one.coordinators.keys).map(key_id);
         let is_coordinator = lists.own_key().is_some_and(|own| keys.any(|key| key == own));
-        Ok(Self { organisation: lists.own_organisation().await, is_coordinator })
+        Ok(Self { organisation: lists.own_organisation().await?, is_coordinator })
     }
 
     #[must_use]

@@ -21,9 +21,8 @@ use crate::changes::change;
 pub struct CoordinatorNames(BTreeMap<KeyId, CoordinatorName>);
 
 impl CoordinatorNames {
-    /// Reads the names that the site knows. A site of an earlier release knows none.
-    pub async fn read(lists: &impl Lists) -> Self {
-        Self::of(&lists.all(Kind::CoordinatorName).await.unwrap_or_default())
+    pub async fn read(lists: &impl Lists) -> Result<Self, Failure> {
+        Ok(Self::of(&lists.all(Kind::CoordinatorName).await?))
     }
 
     /// Takes the names from a list of resources.

@@ -96,11 +96,6 @@ pub fn is_carried_out(proposal: &Proposal, recorded: &[impl Borrow<Resource>]) -
     orders.map(|recorded| act(&recorded.order)).any(|done| done == act(&directive.order))
 }
 
-/// Returns the directives in the log, as far as the site knows them.
-pub async fn recorded(client: &Client) -> Vec<Resource> {
-    client.list_stale(Kind::Directive).await.unwrap_or_default()
-}
-
 /// Returns the directives that are in force at the site, but are not among the `recorded` ones.
 /// They have the form of resources, with `status.recorded`.
 pub async fn unrecorded(client: &Client, recorded: &[Resource]) -> Result<Vec<Resource>, Failure> {

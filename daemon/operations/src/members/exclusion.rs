@@ -46,8 +46,7 @@ pub async fn preview<E: From<Failure>>(
 
     let Drawn { directive, impact } = client.draw_up(&wanted).await?;
     let signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
-    let unchanged = Unchanged::read(client, &impact).await;
-    let outlook = Outlook { impact: Some(impact), unchanged, warnings: Vec::new() };
+    let outlook = Outlook::of(client, impact).await;
     Ok(Preview { directive, signed, outlook, origin: Origin::Drafted { accepts_quorum_loss } })
 }
 

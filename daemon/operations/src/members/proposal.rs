@@ -54,7 +54,7 @@ pub async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Propo
 /// Fails if a proposed directive can no longer be signed. The error contains the command that
 /// creates it again.
 pub async fn check_not_overtaken(client: &Client, proposal: &Proposal) -> Result<(), Failure> {
-    match directives::overtaken(proposal, &directives::recorded(client).await) {
+    match directives::overtaken(proposal, &client.list_stale(Kind::Directive).await?) {
         Some((what, command)) => Err(Failure::new(t!("proposal-overtaken", what = what))
             .remedy(t!("proposal-overtaken-remedy", command = command))),
         None => Ok(()),

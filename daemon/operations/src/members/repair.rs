@@ -33,8 +33,11 @@ pub async fn draft(
     let found = gather_from(client, &client.endpoints_with(repair.roots())?, tell).await?;
     let reason = reason.unwrap_or_else(|| usual_reason(&repair));
     let directive = next_directive(&found, DirectiveAction::Repair { repair, reason })?;
-    if let Some(federation) = with_coordinators(client, directive.coordinator_set_version).await {
-        check_signer(&federation, client.author().await?.id())?;
+    match with_coordinators(client, directive.coordinator_set_version).await {
+        Ok(Some(federation)) => check_signer(&federation, client.author().await?.id())?,
+        Ok(None) => {}
+        // Nobody may be able to log in before the repair.
+        Err(failure) => tell(&crate::unread::text(&failure)),
     }
 
     let signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
@@ -45,11 +48,11 @@ pub async fn draft(
     })
 }
 
-/// Returns the federation, if the context's site can be read and knows this set of coordinators.
-async fn with_coordinators(client: &Client, version: u64) -> Option<Federation> {
-    let found = client.list_stale(Kind::Federation).await.ok()?;
-    let federation: Federation = from_resource(found.first()?).ok()?;
-    (federation.coordinators.version == version).then_some(federation)
+/// Returns the federation, if the context's site knows this set of coordinators.
+async fn with_coordinators(client: &Client, version: u64) -> Result<Option<Federation>, Failure> {
+    let found = client.list_stale(Kind::Federation).await?;
+    let federation: Option<Federation> = found.first().map(from_resource).transpose()?;
+    Ok(federation.filter(|one| one.coordinators.version == version))
 }
 
 /// Returns the repair that sets the federation's time to the clocks. Fails if this machine's clock

@@ -68,10 +68,10 @@ pub async fn find(client: &Client, what: &str) -> Result<Vec<Subject>, Failure> 
         found.push(Subject::Evidence(name));
     }
 
-    // An order must not make the name of anything else ambiguous for older scripts.
+    // Customers choose the names of orders, so these must not make another name ambiguous.
     if let Ok(name) = what.parse::<OrderName>()
         && found.is_empty()
-        && client.get(Kind::Order, what).await.is_ok_and(|order| order.is_some())
+        && client.get(Kind::Order, what).await?.is_some()
     {
         found.push(Subject::Order(name));
     }
@@ -92,7 +92,7 @@ async fn sealed_exclusion(
     let fits = |one: &&Proposal| {
         drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()))
     };
-    let readable = sealed::readable(client, &federation(client).await?).await;
+    let readable = sealed::readable(client, &federation(client).await?).await?;
     Ok(readable.iter().find(fits).and_then(|one| one.hash.to_string().parse().ok()))
 }
 

@@ -51,7 +51,7 @@ pub async fn suspend(
     let about = t!("about-suspend", members = listed(members.iter().map(Member::name)));
     let Some(reason) = reason else { return Ok(change(about, without_reason(&members, until)?)) };
 
-    let all = lists.all(Kind::Suspension).await.unwrap_or_default();
+    let all = lists.all(Kind::Suspension).await?;
     let taken = |name: &str| all.iter().any(|one| one.metadata.name == name);
     let first = members.first().map(Member::name).unwrap_or_default();
     let name = free_name(first, taken).ok_or_else(|| Failure::internal("every name is taken"))?;

@@ -68,7 +68,7 @@ pub async fn open(lists: &impl Lists, decides: bool) -> Result<Vec<Waits>, Failu
     all.sort_by_key(|(task, _)| task.due);
 
     let own = if all.iter().any(|(task, _)| task.organisation.is_some()) {
-        lists.own_organisation().await
+        lists.own_organisation().await?
     } else {
         None
     };
@@ -105,8 +105,8 @@ mod tests {
             Ok(self.0.clone())
         }
 
-        async fn own_organisation(&self) -> Option<OrgName> {
-            "akdb".parse().ok()
+        async fn own_organisation(&self) -> Result<Option<OrgName>, Failure> {
+            Ok("akdb".parse().ok())
         }
     }
 

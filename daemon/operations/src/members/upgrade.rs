@@ -113,7 +113,7 @@ pub fn waits(formats: &Formats) -> Option<String> {
 }
 
 /// Describes what an approval of `format` changes, with one line for each format that it switches
-/// on. Formats of later releases are left out.
+/// on. Formats that this program does not know are left out.
 pub fn changes(formats: &Formats, format: u32) -> Vec<String> {
     let known = formats.switched_on + 1..=format.min(FORMAT);
     known

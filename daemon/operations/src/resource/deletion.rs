@@ -11,7 +11,7 @@ use verbund_model::{Accepted, CatalogueName, ClusterName, Command, OrgName, Work
 use verbund_texts::{listed, t};
 
 use crate::action::{self, Loss, SubmitError};
-use crate::cache::lists::Lists as _;
+use crate::cache::lists::Lists;
 use crate::documents::values::{deletable, user_role};
 use crate::members::{evidence, finding, invitation, node, policy, user};
 use crate::workloads::data::{self, erasing};
@@ -36,6 +36,8 @@ pub enum Risk {
     Runs { workload: WorkloadName, copies: String },
     /// The workload's data stays, or is deleted with it. `objects` has a line for each cluster.
     Data { workload: WorkloadName, objects: Vec<String>, will_be_lost: bool },
+    /// The clusters cannot be asked for the data that stays, for this translated reason.
+    UnknownData(String),
     /// These clusters of former members keep any data that they have.
     LeftAtFormerMembers { workload: WorkloadName, clusters: Vec<ClusterName> },
     /// This many orders continue without their catalogue entry.
@@ -66,6 +68,7 @@ impl action::Risk for Risk {
             Self::LeftAtFormerMembers { workload, clusters } => {
                 data::left_at_former(workload, clusters)
             }
+            Self::UnknownData(reason) => t!("data-unknown", reason = reason.as_str()),
             Self::OpenOrders(count) => t!("order-entry-has-orders", count = *count),
             Self::Hosting(effects) => effects.lines().join("\n"),
         }
@@ -122,14 +125,16 @@ pub async fn preview(
             (erased, is_deleted) = (Some(name.clone()), workload.is_none_or(|one| one.deleting));
         }
         Command::DeleteWorkload { name } => {
-            data::older::check_outlives_deletion(client, name).await?;
+            data::check_outlives_deletion(client).await?;
             risks.extend(runs(client, name).await?);
 
             // The data stays, so the deletion does not depend on this list.
-            let copies = data::everywhere(client, name).await.unwrap_or_default();
-            risks.extend(stored(name, &copies, false));
+            risks.extend(match data::everywhere(client, name).await {
+                Ok(copies) => stored(name, &copies, false),
+                Err(failure) => Some(Risk::UnknownData(failure.problem().to_owned())),
+            });
         }
-        Command::DeleteCatalogueEntry { name } => risks.extend(open_orders(client, name).await),
+        Command::DeleteCatalogueEntry { name } => risks.extend(open_orders(client, name).await?),
         Command::Delete { kind: Kind::Hosting, name } => {
             client.get(kind, name).await?.ok_or_else(|| super::none(kind, name))?;
             let effects = hosting::preview(client, Hosting::open(name.parse()?)).await?;
@@ -202,7 +207,7 @@ async fn runs(client: &Client, name: &WorkloadName) -> Result<Option<Risk>, Fail
         return Ok(None);
     };
 
-    let copies = placing::line(&placement, &Silences::ask(client).await);
+    let copies = placing::line(&placement, &Silences::ask(client).await?);
     Ok(Some(Risk::Runs { workload: name.clone(), copies }))
 }
 
@@ -223,11 +228,13 @@ fn stored(name: &WorkloadName, copies: &[data::CopyData], will_be_lost: bool) ->
     (!objects.is_empty()).then(|| Risk::Data { workload: name.clone(), objects, will_be_lost })
 }
 
-async fn open_orders(client: &Client, entry: &CatalogueName) -> Option<Risk> {
+pub(crate) async fn open_orders(
+    lists: &impl Lists,
+    entry: &CatalogueName,
+) -> Result<Option<Risk>, Failure> {
     let is_open = |order: &Order| !order.state.is_final();
-    // A site of an earlier release does not know orders.
-    let open = client.selected(Kind::Order, &format!("spec.entry={entry}"), is_open).await.ok()?;
-    (!open.is_empty()).then_some(Risk::OpenOrders(open.len()))
+    let open = lists.selected(Kind::Order, &format!("spec.entry={entry}"), is_open).await?;
+    Ok((!open.is_empty()).then_some(Risk::OpenOrders(open.len())))
 }
 
 /// Returns the command that deletes a resource. Fails if the kind has none.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use verbund_api::Status;
 use verbund_client::Client;
+use verbund_client::failure::Failure;
 use verbund_model::SiteName;
 use verbund_model::resource::{Cluster, EvidenceSubject};
 use verbund_texts::t;
@@ -77,15 +78,14 @@ impl Breach {
         }
     }
 
-    /// Returns the breaches of a cluster and of its site. Waits at most a second for that site, and
-    /// never fails, because a failover shows them too.
-    pub async fn of_cluster(client: &Client, cluster: &Cluster) -> Vec<Self> {
+    /// Returns the breaches of a cluster and of its site. Waits at most a second for that site.
+    pub async fn of_cluster(client: &Client, cluster: &Cluster) -> Result<Vec<Self>, Failure> {
         let status = client.status_of(&cluster.site).await;
         let attested = match status {
             Some(_) => BTreeMap::new(),
-            None => attested(client).await.unwrap_or_default(),
+            None => attested(client).await?,
         };
-        Self::at(&cluster.site, std::iter::once(cluster), status.as_ref(), &attested)
+        Ok(Self::at(&cluster.site, std::iter::once(cluster), status.as_ref(), &attested))
     }
 }
 

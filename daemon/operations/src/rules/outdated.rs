@@ -1,5 +1,6 @@
-//! Recognises default rules that a later release has corrected. A federation keeps its rules until
+//! Recognises default rules that have since been corrected. A federation keeps its rules until
 //! its coordinators replace them.
+// STORED: only_the_old_expression_is_outdated
 
 use verbund_identity::sha256;
 use verbund_rules::Rule;

@@ -92,7 +92,7 @@ pub async fn notes(
         notes.push(t!("rules-minimum-words", kinds = kinds.as_str()));
     }
 
-    // Earlier releases accepted any document under this name, so only typing errors are refused.
+    // The log accepts any document under this name, so only typing errors are refused.
     let is_mistyped = |word: &&str| {
         word.to_lowercase().starts_with("dvs")
             && !demanded.iter().any(|kind| kind.as_str() == *word)

@@ -255,7 +255,7 @@ impl Due {
 /// for its oldest order.
 pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     const NAMED: usize = 5;
-    let Some(own) = lists.own_organisation().await else { return Ok(Vec::new()) };
+    let Some(own) = lists.own_organisation().await? else { return Ok(Vec::new()) };
     // Without the key, an organisation has no orders. Asking for it spares most readers the long
     // list.
     if !lists

@@ -30,8 +30,7 @@ pub(super) async fn issues(
         None => Reach::Answers,
     };
 
-    // An older daemon does not know this kind.
-    let copies = lists.all_typed::<DataCopy>(Kind::DataCopy).await.unwrap_or_default();
+    let copies = lists.all_typed::<DataCopy>(Kind::DataCopy).await?;
     if !copies.iter().flat_map(|copy| copy.clusters.values()).any(Files::has_late_or_kept) {
         return Ok(Vec::new());
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use verbund_client::failure::Failure;
 use verbund_model::resource::{Millis, Outage};
 use verbund_model::view::Kind;
 use verbund_texts::{duration, local, t};
@@ -13,14 +14,17 @@ use crate::cache::lists::Lists;
 use crate::members::former::Former;
 
 /// Leaves out copies that are only not ready, because some of their pods may answer.
-pub(super) async fn issues(lists: &impl Lists, former: &Former, now: Millis) -> Vec<StatusIssue> {
+pub(super) async fn issues(
+    lists: &impl Lists,
+    former: &Former,
+    now: Millis,
+) -> Result<Vec<StatusIssue>, Failure> {
     let lasts = |outage: &Outage| {
         outage.ended.is_none()
             && !outage.cause.is_about_pods()
             && !former.organisations.contains(&outage.organisation)
     };
-    // An older daemon does not know this kind.
-    let open = lists.selected(Kind::Outage, "status.ended=null", lasts).await.unwrap_or_default();
+    let open = lists.selected(Kind::Outage, "status.ended=null", lasts).await?;
 
     let reports = open.into_iter().map(|outage| Report::new(Arc::unwrap_or_clone(outage), now));
     let issue = |Report { outage, .. }: Report| {
@@ -33,5 +37,5 @@ pub(super) async fn issues(lists: &impl Lists, former: &Former, now: Millis) -> 
         );
         ((), StatusIssue::warning(text).about(Kind::Workload, &outage.workload))
     };
-    merged(reports.filter(|report| report.rto_result == GoalResult::Missed).map(issue))
+    Ok(merged(reports.filter(|report| report.rto_result == GoalResult::Missed).map(issue)))
 }

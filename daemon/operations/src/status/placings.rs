@@ -34,14 +34,19 @@ const HELD_MS: Millis = 60 * 60 * 1000;
 /// Returns what is wrong with placements, or needs attention. Only the node's own state is read, so
 /// that the status works without a leader.
 pub async fn issues(lists: &impl Lists, status: &Status) -> Vec<StatusIssue> {
-    // If the state cannot be read, the status must not look as if all were well.
-    let unread = |failure: Failure| {
-        vec![StatusIssue::warning(t!("status-placing-unread", reason = failure.problem()))]
-    };
-    read(lists, status).await.unwrap_or_else(unread)
+    let mut all = Vec::new();
+    if let Err(failure) = read(lists, status, &mut all).await {
+        all.push(StatusIssue::unread(&failure));
+    }
+    all
 }
 
-async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, Failure> {
+/// Adds the issues to `all`. Those before a failed read stay.
+async fn read(
+    lists: &impl Lists,
+    status: &Status,
+    all: &mut Vec<StatusIssue>,
+) -> Result<(), Failure> {
     let former = Former::read_stale(lists).await?;
     let mut open = PlacementLists {
         placements: lists.all_typed(Kind::Placement).await?,
@@ -56,7 +61,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
         lists.parts(Kind::Workload, &["organisation", "hold", "sealedManifests"]).await?;
     let orphans = open.leave_out(&former, &workloads);
 
-    let mut all = super::decisions::issues(lists, &open.placements, &clusters).await?;
+    all.extend(super::decisions::issues(lists, &open.placements, &clusters).await?);
     all.extend(awaited(&open.incidents));
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
@@ -66,20 +71,19 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     };
     all.extend(super::explained::take(lists, &mut open.placements, is_gone).await?);
     all.extend(of(&open.placements, &open.clusters, &silences));
-    all.extend(super::outages::issues(lists, &former, status.now).await);
+    all.extend(super::outages::issues(lists, &former, status.now).await?);
     all.extend(super::pod_security::issues(&open.placements));
     all.extend(super::files::issues(lists, &open.placements, &open.clusters, &silences).await?);
     all.extend(super::bundles::issues(lists, &workloads, &open.placements, &clusters).await?);
     all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
-    let own = lists.own_organisation().await;
+    let own = lists.own_organisation().await?;
     all.extend(unreviewed(&open.changes, own.as_ref()));
     all.extend(unwelcome(&open.incidents, own.as_ref()));
 
     all.extend(super::hooks::failed(&open.placements));
     all.extend(held(&workloads, verbund_client::now()));
 
-    // An older daemon does not know this kind.
-    let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
+    let reviews = lists.all(Kind::EvidenceReview).await?;
     all.extend(ending(
         &lists.all(Kind::Evidence).await?,
         &reviews,
@@ -90,7 +94,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     if !orphans.is_empty() {
         all.push(StatusIssue::warning(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
-    Ok(all)
+    Ok(())
 }
 
 /// Reports the organisation's workloads that a site has stopped, or no longer hosts.

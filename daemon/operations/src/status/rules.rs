@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use verbund_api::Status;
+use verbund_client::failure::Failure;
 use verbund_model::SiteName;
 use verbund_model::resource::Cluster;
 use verbund_model::view::Kind;
@@ -16,7 +17,19 @@ use crate::rules::{Breach, RULES_BROKEN, attested, reports_any};
 /// More breaches share one line, which names this many.
 const NAMED: usize = 3;
 
-pub async fn issues(lists: &impl Lists, here: &Status, others: &[Status]) -> Vec<StatusIssue> {
+pub(super) async fn issues(
+    lists: &impl Lists,
+    here: &Status,
+    others: &[Status],
+) -> Vec<StatusIssue> {
+    read(lists, here, others).await.unwrap_or_else(|failure| vec![StatusIssue::unread(&failure)])
+}
+
+async fn read(
+    lists: &impl Lists,
+    here: &Status,
+    others: &[Status],
+) -> Result<Vec<StatusIssue>, Failure> {
     let status_of = |site: &SiteName| others.iter().find(|other| other.site == *site);
     let members = here.sites.iter().filter(|site| site.standing.is_member());
     let sites: Vec<&SiteName> =
@@ -24,17 +37,17 @@ pub async fn issues(lists: &impl Lists, here: &Status, others: &[Status]) -> Vec
 
     let attested = match sites.iter().all(|site| status_of(site).is_some()) {
         true => BTreeMap::new(),
-        false => attested(lists).await.unwrap_or_default(),
+        false => attested(lists).await?,
     };
     if attested.is_empty() && !others.iter().any(reports_any) {
-        return Vec::new();
+        return Ok(Vec::new());
     }
 
-    let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await.unwrap_or_default();
+    let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await?;
     let of_site = |site: &&SiteName| {
         Breach::at(site, clusters.iter().map(Arc::as_ref), status_of(site), &attested)
     };
-    lines(&sites.iter().flat_map(of_site).collect::<Vec<_>>())
+    Ok(lines(&sites.iter().flat_map(of_site).collect::<Vec<_>>()))
 }
 
 fn lines(breaches: &[Breach]) -> Vec<StatusIssue> {

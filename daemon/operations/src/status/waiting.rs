@@ -22,7 +22,8 @@ use crate::members::directive::sealed::Draft;
 use crate::members::directive::{drafted, is_carried_out, overtaken};
 use crate::members::proposal::{act, tally};
 use crate::members::review::{Reviewed, find};
-use crate::services::order::Due;
+use crate::members::{checklist, task};
+use crate::services::order::{self, Due};
 
 /// Everything that waits for a person's decision.
 #[derive(Default)]
@@ -44,6 +45,8 @@ pub struct Waiting {
     pub order_key: Option<Waits>,
     /// The format that can be switched on after an update, with its changes.
     pub upgrade: Option<String>,
+    /// The failed reads. More may wait than the other fields show.
+    pub unread: Vec<Failure>,
 }
 
 /// Something that waits for somebody's approval.
@@ -74,18 +77,23 @@ impl Waits {
 impl Waiting {
     /// Reads the node's own state, so that the status works without a leader.
     pub async fn read(lists: &impl Lists) -> Self {
-        let Ok(Some(federation)) = federation(lists).await else { return Self::default() };
+        let mut unread = Vec::new();
+        let Some(federation) = or_note(federation(lists).await, &mut unread) else {
+            return Self { unread, ..Self::default() };
+        };
+
         let decides = decides(&federation, lists.own_key(), &BTreeSet::new());
         Self {
-            sites: sites(lists, &federation).await.unwrap_or_default(),
-            proposals: proposals(lists, &federation).await.unwrap_or_default(),
-            exceptions: exceptions(lists, &federation).await.unwrap_or_default(),
-            evidence: evidence(lists, decides).await.unwrap_or_default(),
-            tasks: crate::members::task::open(lists, decides).await.unwrap_or_default(),
-            exclusions: crate::members::checklist::waiting(lists).await.unwrap_or_default(),
-            orders: crate::services::order::waiting(lists).await.unwrap_or_default(),
-            order_key: crate::services::order::key::waiting(lists).await.unwrap_or_default(),
+            sites: or_note(sites(lists, &federation).await, &mut unread),
+            proposals: or_note(proposals(lists, &federation).await, &mut unread),
+            exceptions: or_note(exceptions(lists, &federation).await, &mut unread),
+            evidence: or_note(evidence(lists, decides).await, &mut unread),
+            tasks: or_note(task::open(lists, decides).await, &mut unread),
+            exclusions: or_note(checklist::waiting(lists).await, &mut unread),
+            orders: or_note(order::waiting(lists).await, &mut unread),
+            order_key: or_note(order::key::waiting(lists).await, &mut unread),
             upgrade: None,
+            unread,
         }
     }
 
@@ -101,6 +109,11 @@ impl Waiting {
             .chain(&self.exclusions);
         all.filter(|one| one.mine).count() + self.orders.len() + self.order_key.iter().len()
     }
+}
+
+/// Returns the result of a read. After a failure, adds it to `unread` and returns an empty result.
+pub(super) fn or_note<T: Default>(read: Result<T, Failure>, unread: &mut Vec<Failure>) -> T {
+    read.map_err(|failure| unread.push(failure)).unwrap_or_default()
 }
 
 async fn sites(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
@@ -181,8 +194,8 @@ async fn exceptions(lists: &impl Lists, federation: &Federation) -> Result<Vec<W
 async fn proposals(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
     let (proposals, recorded) =
         (lists.all(Kind::Proposal).await?, lists.all(Kind::Directive).await?);
-    let names = CoordinatorNames::read(lists).await;
-    let me = (lists.own_key(), lists.own_organisation().await);
+    let names = CoordinatorNames::read(lists).await?;
+    let me = (lists.own_key(), lists.own_organisation().await?);
     let mut all = sealed(lists, federation).await?;
     all.extend(open(&proposals, &recorded, federation, &names, &me)?);
     Ok(all)

@@ -47,19 +47,18 @@ pub async fn open_resource(client: &Client, resource: &mut Resource) -> Result<(
 }
 
 /// Returns the workloads of the reader's organisation without a bundle, if the federation's access
-/// is by need to know. Returns none if that cannot be read.
-pub async fn plain_workloads(lists: &impl Lists) -> Vec<String> {
-    let policies = lists.all_typed::<Policy>(Kind::Policy).await.unwrap_or_default();
+/// is by need to know.
+pub async fn plain_workloads(lists: &impl Lists) -> Result<Vec<String>, Failure> {
+    let policies = lists.all_typed::<Policy>(Kind::Policy).await?;
     let policy = policies.iter().find(|policy| policy.name.as_str() == Policy::FEDERATION);
     if policy.is_none_or(|policy| policy.access() != Access::NeedToKnow) {
-        return Vec::new();
+        return Ok(Vec::new());
     }
-    let Some(own) = lists.own_organisation().await else { return Vec::new() };
+    let Some(own) = lists.own_organisation().await? else { return Ok(Vec::new()) };
 
-    let all = lists.parts(Kind::Workload, &["organisation", "sealedManifests"]).await;
-    let mut all = all.unwrap_or_default();
+    let mut all = lists.parts(Kind::Workload, &["organisation", "sealedManifests"]).await?;
     all.retain(|one| one.spec["organisation"] == own.as_str() && name_in(one).is_none());
-    all.iter().map(|one| one.metadata.name.clone()).collect()
+    Ok(all.iter().map(|one| one.metadata.name.clone()).collect())
 }
 
 /// Returns the name of a workload's bundle. The resource needs the field `sealedManifests`.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use verbund_client::Client;
+use verbund_client::failure::Failure;
 use verbund_model::resource::{Address, Cluster, DataCopy, Replication};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
@@ -20,20 +21,19 @@ pub struct DataConnection {
     pub claim: Option<String>,
 }
 
-/// Returns the connections of all workloads. Returns none if the site does not know such data, or does
-/// not answer.
-pub async fn read(client: &Client) -> Vec<DataConnection> {
-    let replications = client.all_typed::<Replication>(Kind::Replication).await.unwrap_or_default();
-    let copies = client.all_typed::<DataCopy>(Kind::DataCopy).await.unwrap_or_default();
+/// Returns the connections of all workloads.
+pub async fn read(client: &Client) -> Result<Vec<DataConnection>, Failure> {
+    let replications = client.all_typed::<Replication>(Kind::Replication).await?;
+    let copies = client.all_typed::<DataCopy>(Kind::DataCopy).await?;
     if replications.is_empty() && copies.is_empty() {
-        return Vec::new();
+        return Ok(Vec::new());
     }
 
-    let clusters = client.all_typed::<Cluster>(Kind::Cluster).await.unwrap_or_default();
+    let clusters = client.all_typed::<Cluster>(Kind::Cluster).await?;
     let sites =
         clusters.iter().map(|cluster| (cluster.name.clone(), cluster.site.clone())).collect();
     let databases = replications.iter().flat_map(|replication| of(replication, &sites));
-    databases.chain(copies.iter().flat_map(|copy| of_files(copy, &sites))).collect()
+    Ok(databases.chain(copies.iter().flat_map(|copy| of_files(copy, &sites))).collect())
 }
 
 /// Returns both directions for each claim, as far as the addresses are known.

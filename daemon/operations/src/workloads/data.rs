@@ -4,7 +4,6 @@
 pub mod clearing;
 pub mod erasing;
 mod files;
-pub(crate) mod older;
 
 use verbund_agent_core::deletion::may_own_data;
 use verbund_agent_core::{DataObject, Question, WorkloadData, claims};
@@ -12,6 +11,7 @@ use verbund_api::ProblemKind;
 use verbund_api::wire::{Answers, CopyFound};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now, read_all};
+use verbund_machine::MIN_FORMAT;
 use verbund_model::resource::{Cluster, Usage, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
@@ -50,36 +50,23 @@ pub async fn at(
     )
 }
 
-/// Asks with the usage of objects. Daemons and agents of earlier releases answer only without it.
 async fn ask(
     client: &Client,
     workload: &WorkloadName,
     cluster: Option<&ClusterName>,
 ) -> Result<Answers<WorkloadData>, Failure> {
-    let ask = async |question| client.ask_agents::<WorkloadData>(&question, cluster).await;
-    let is_older =
-        |copy: &CopyData| copy.failed.as_ref().is_some_and(|failed| failed.reason == "older");
+    query::ask(client, &Question::Stored(workload.clone()), cluster).await
+}
 
-    let new = match ask(Question::Stored(workload.clone())).await? {
-        Ok(answers) if !answers.copies.iter().any(is_older) => return Ok(answers),
-        Ok(answers) => answers.copies,
-        Err(error) if query::is_gone(&error) => return Err(query::failure(error, workload)),
-        Err(_) => Vec::new(),
-    };
-
-    let mut answers = match ask(Question::Data(workload.clone())).await? {
-        Ok(answers) => answers,
-        Err(error) if error.kind() == Some(ProblemKind::NoSuchPath) => {
-            return Err(Failure::new(t!("data-older-daemon")));
-        }
-        Err(error) => return Err(query::failure(error, workload)),
-    };
-    for better in new.into_iter().filter(|copy| copy.failed.is_none()) {
-        if let Some(copy) = answers.copies.iter_mut().find(|copy| copy.cluster == better.cluster) {
-            *copy = better;
-        }
+/// Fails if the deletion of a workload may delete its data, too.
+// SKEW(0.5): a daemon of 0.5 accepts a deletion in any log format. Below `MIN_FORMAT`, another site
+// may run a daemon that deletes the volumes with the workload.
+pub(crate) async fn check_outlives_deletion(client: &Client) -> Result<(), Failure> {
+    if client.has_format(MIN_FORMAT).await? {
+        return Ok(());
     }
-    Ok(answers)
+    Err(Failure::usage(t!("delete-needs-format", format = MIN_FORMAT))
+        .remedy(t!("client-format-remedy")))
 }
 
 /// Returns the answer of the only cluster that was asked.

@@ -27,7 +27,6 @@ pub async fn replication(
     client: &Client,
     workload: &Workload,
 ) -> Result<Option<Replication>, Failure> {
-    // Daemons of earlier releases do not know the kind, so it is read only if it can exist.
     if workload.spec.database().is_none() {
         return Ok(None);
     }
@@ -79,6 +78,7 @@ pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
 
 /// Makes the planner check the version of CloudNativePG. A database that an earlier release applied
 /// stays as it is, so that the same document changes nothing.
+// STORED: stored_database_gets_no_new_requirement
 pub(crate) fn require_operator(workload: &mut Workload, now: Option<&Workload>) {
     let kind = Postgres::required_kind();
     let is_earlier = now.is_some_and(|now| {
@@ -118,9 +118,12 @@ pub fn missing_operator(report: &Report) -> Option<String> {
 }
 
 /// Like [`missing_operator`], for a workload in the state. Returns `None` if it has an active copy
-/// and a standby, or if the site does not answer.
+/// and a standby. Describes a failed read instead.
 pub(crate) async fn lacks_operator(client: &Client, workload: &WorkloadName) -> Option<String> {
-    let report = client.why(workload).await.ok()?.value;
+    let report = match client.why(workload).await {
+        Ok(read) => read.value,
+        Err(failure) => return Some(crate::unread::text(&failure)),
+    };
     let copies = report.clusters.iter().filter(|cluster| cluster.holds.is_some()).count();
     missing_operator(&report).filter(|_| copies < 2)
 }
@@ -157,6 +160,19 @@ pub(crate) mod tests {
             "copies": { "nord-1": copy(Some(1)), "sued-1": copy(complete_until) },
         }))
         .unwrap()
+    }
+
+    #[test]
+    fn stored_database_gets_no_new_requirement() {
+        let stored = workload(&[]);
+        let is_required = |now| {
+            let mut next = stored.clone();
+            require_operator(&mut next, now);
+            next.spec.requirements.kinds.contains(&Postgres::required_kind())
+        };
+
+        assert!(is_required(None));
+        assert!(!is_required(Some(&stored)));
     }
 
     #[test]

@@ -46,9 +46,7 @@ impl Known {
     pub async fn read(client: &Client) -> Result<Self, Failure> {
         let key = client.get(Kind::Key, &client.author().await?.id().to_string()).await?;
         let clusters = read_all(client, Kind::Cluster).await?;
-        // An older daemon does not know this kind.
-        let addresses: Vec<ClusterAddresses> =
-            read_all(client, Kind::ClusterAddresses).await.unwrap_or_default();
+        let addresses: Vec<ClusterAddresses> = read_all(client, Kind::ClusterAddresses).await?;
 
         Ok(Self {
             organisation: key.and_then(|key| organisation_of(&key.value)),

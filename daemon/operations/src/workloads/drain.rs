@@ -463,7 +463,7 @@ impl<'a> Survey<'a> {
         let mut step = None;
         match self.way(&placed, version, role, agreed).await {
             Ok(Some(way)) => {
-                copy.loses_standby = self.loses_standby(&placed.workload, &way).await;
+                copy.loses_standby = self.loses_standby(&placed.workload, &way).await?;
                 copy.to = Some(way.to);
                 copy.check_volumes(client, &placed, &way.dry).await;
                 copy.stays = match way.dry.closed {
@@ -563,15 +563,15 @@ impl<'a> Survey<'a> {
 
     /// Returns true if no standby is left at the end of a way. This cluster does not count, although
     /// it may not be cordoned yet.
-    async fn loses_standby(&self, workload: &Workload, way: &Way) -> bool {
+    async fn loses_standby(&self, workload: &Workload, way: &Way) -> Result<bool, Failure> {
         let end = match way.step {
             _ if workload.spec.standby.is_none() => None,
             Step::Move(_) => {
-                self.client.end_of_drain(&workload.name, &self.cluster.name, &way.to).await
+                Some(self.client.end_of_drain(&workload.name, &self.cluster.name, &way.to).await?)
             }
             Step::Leave(_) => Some(way.dry.plan.placement.clone()),
         };
-        end.is_some_and(|end| moves::no_standby(workload, &end).is_some())
+        Ok(end.is_some_and(|end| moves::no_standby(workload, &end).is_some()))
     }
 
     /// Returns the reasons why other clusters are not suitable for a workload.

@@ -187,13 +187,14 @@ impl Report {
     }
 }
 
-/// Returns the federation's record of the drill that the log has accepted at `index`.
+/// Returns the federation's record of the drill that the log has accepted at `index`. Prints a
+/// failed read, because the drill has already run.
 pub async fn record(
     lists: &impl Lists,
     workload: &WorkloadName,
     index: u64,
 ) -> Option<audit::outage::Report> {
-    let all = audit::outage::of_workload(lists, workload).await.ok()?;
+    let all = crate::unread::or_warn(audit::outage::of_workload(lists, workload).await);
     all.into_iter().find(|report| report.outage.steps.iter().any(|step| step.index == index))
 }
 

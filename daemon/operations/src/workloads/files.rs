@@ -23,7 +23,6 @@ pub use self::secrets::{Arrived, copied_secret, explain_copies};
 /// Returns what the log knows about a workload's files and Secrets. Returns `None` if it copies
 /// none, or has never run.
 pub async fn data_copy(client: &Client, workload: &Workload) -> Result<Option<DataCopy>, Failure> {
-    // Daemons of earlier releases do not know the kind, so it is read only if it can exist.
     if workload.spec.copied().is_none() {
         return Ok(None);
     }

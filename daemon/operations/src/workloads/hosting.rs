@@ -2,7 +2,6 @@
 
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_machine::format::HOSTING;
 use verbund_machine::{HostedCopy, HostingEffect, HostingPlan};
 use verbund_model::resource::{CopyRole, Hosting};
 use verbund_model::view::Kind;
@@ -20,10 +19,6 @@ pub struct Effects {
 /// Returns the effects of a hosting, or `None` if the site already has it. Changes nothing. Fails if
 /// the log would refuse its content.
 pub async fn preview(client: &Client, hosting: Hosting) -> Result<Option<Effects>, Failure> {
-    if !client.has_format(HOSTING).await? {
-        let problem = t!("hosting-format", format = HOSTING);
-        return Err(Failure::new(problem).remedy(t!("client-format-remedy")));
-    }
     let now = client.named::<Hosting>(Kind::Hosting, hosting.name.as_str()).await?;
     if now.as_deref() == Some(&hosting) {
         return Ok(None);

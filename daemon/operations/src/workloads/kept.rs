@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::Serialize;
+use verbund_client::failure::Failure;
 use verbund_model::resource::{
     Cluster, CopyRole, FailoverAuthority, Millis, Placement, Site, StoredData, StoredObject, Usage,
 };
@@ -97,10 +98,10 @@ pub struct Stored {
 }
 
 impl Stored {
-    /// Reads only the node's own state. Leaves out what cannot be read.
-    pub async fn read(lists: &impl Lists) -> Self {
-        let plain_workloads = super::bundle::plain_workloads(lists).await;
-        Self { plain_workloads, ..Self::read_data(lists).await }
+    /// Reads only the node's own state.
+    pub async fn read(lists: &impl Lists) -> Result<Self, Failure> {
+        let plain_workloads = super::bundle::plain_workloads(lists).await?;
+        Ok(Self { plain_workloads, ..Self::read_data(lists).await? })
     }
 
     /// Returns a note that names the first plain workloads.
@@ -110,15 +111,14 @@ impl Stored {
         named.map(|workloads| t!("bundle-plain", workloads = workloads))
     }
 
-    async fn read_data(lists: &impl Lists) -> Self {
-        // An older daemon does not know this kind.
-        let rows = lists.all_typed::<StoredData>(Kind::StoredData).await.unwrap_or_default();
+    async fn read_data(lists: &impl Lists) -> Result<Self, Failure> {
+        let rows = lists.all_typed::<StoredData>(Kind::StoredData).await?;
         if rows.is_empty() {
-            return Self::default();
+            return Ok(Self::default());
         }
-        let Some(own) = lists.own_organisation().await else { return Self::default() };
+        let Some(own) = lists.own_organisation().await? else { return Ok(Self::default()) };
 
-        let operated = clusters_of(lists, &own).await;
+        let operated = clusters_of(lists, &own).await?;
         let concerns =
             |row: &&Arc<StoredData>| row.organisation == own || operated.contains(&row.cluster);
         let mut kept_data: Vec<KeptData> =
@@ -130,25 +130,31 @@ impl Stored {
             .filter(|row| row.organisation == own && row.with_usage(Usage::Local).next().is_some())
             .map(|row| &**row)
             .collect();
-        Self { kept_data, local_claims: local_claims(lists, &local).await, ..Self::default() }
+        Ok(Self { kept_data, local_claims: local_claims(lists, &local).await?, ..Self::default() })
     }
 }
 
-async fn clusters_of(lists: &impl Lists, organisation: &OrgName) -> BTreeSet<ClusterName> {
-    let mut sites = lists.all_typed::<Site>(Kind::Site).await.unwrap_or_default();
+async fn clusters_of(
+    lists: &impl Lists,
+    organisation: &OrgName,
+) -> Result<BTreeSet<ClusterName>, Failure> {
+    let mut sites = lists.all_typed::<Site>(Kind::Site).await?;
     sites.retain(|site| site.organisation == *organisation);
 
-    let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await.unwrap_or_default();
+    let clusters = lists.all_typed::<Cluster>(Kind::Cluster).await?;
     let own = clusters.iter().filter(|cluster| sites.iter().any(|site| site.name == cluster.site));
-    own.map(|cluster| cluster.name.clone()).collect()
+    Ok(own.map(|cluster| cluster.name.clone()).collect())
 }
 
-async fn local_claims(lists: &impl Lists, rows: &[&StoredData]) -> Vec<LocalClaims> {
+async fn local_claims(
+    lists: &impl Lists,
+    rows: &[&StoredData],
+) -> Result<Vec<LocalClaims>, Failure> {
     if rows.is_empty() {
-        return Vec::new();
+        return Ok(Vec::new());
     }
-    let workloads = lists.parts(Kind::Workload, &["failover"]).await.unwrap_or_default();
-    let placements = lists.all_typed::<Placement>(Kind::Placement).await.unwrap_or_default();
+    let workloads = lists.parts(Kind::Workload, &["failover"]).await?;
+    let placements = lists.all_typed::<Placement>(Kind::Placement).await?;
 
     let workloads: BTreeMap<_, _> =
         workloads.iter().map(|one| (&*one.metadata.name, one)).collect();
@@ -159,14 +165,17 @@ async fn local_claims(lists: &impl Lists, rows: &[&StoredData]) -> Vec<LocalClai
         let failover = serde_json::from_value(workload.spec["failover"].clone()).ok()?;
         LocalClaims::of(row, placements.get(&row.workload)?, failover)
     };
-    rows.iter().filter_map(of_row).collect()
+    Ok(rows.iter().filter_map(of_row).collect())
 }
 
-/// Returns the reports about one workload, also a deleted one. Returns none if they cannot be read.
-pub async fn rows_of(lists: &impl Lists, workload: &WorkloadName) -> Vec<Arc<StoredData>> {
+/// Returns the reports about one workload, also a deleted one.
+pub async fn rows_of(
+    lists: &impl Lists,
+    workload: &WorkloadName,
+) -> Result<Vec<Arc<StoredData>>, Failure> {
     let selector = format!("spec.workload={workload}");
     let fits = |row: &StoredData| row.workload == *workload;
-    lists.selected(Kind::StoredData, &selector, fits).await.unwrap_or_default()
+    lists.selected(Kind::StoredData, &selector, fits).await
 }
 
 /// Returns the command that deletes a workload's kept data. Name only a cluster without a copy: at a

@@ -125,6 +125,8 @@ pub enum Risk {
     VersionNotReady(String),
     /// The workload demands a standby, and has none afterwards.
     NoStandby(WorkloadName),
+    /// A read has failed, so other risks may be missing. Translated.
+    Unread(String),
 }
 
 impl action::Risk for Risk {
@@ -141,6 +143,7 @@ impl action::Risk for Risk {
             | Self::MissingClass(..)
             | Self::BrokenRules(_)
             | Self::VersionNotReady(_)
+            | Self::Unread(_)
             | Self::DamagedDatabase(_)
             | Self::DrillHidesDamage(_)
             | Self::KeptFilesStay { .. }
@@ -169,6 +172,7 @@ impl action::Risk for Risk {
             }
             Self::MissingClass(cluster, class) => class.text(cluster.as_str()),
             Self::BrokenRules(breach) => breach.text(),
+            Self::Unread(text) => text.clone(),
             Self::VersionNotReady(reason) => t!("move-not-ready", reason = reason.as_str()),
             Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
         }
@@ -308,6 +312,7 @@ impl Preview {
             risks.extend(suspected.map(Risk::DrillHidesDamage));
         }
 
+        risks.extend(facts.unread.into_iter().map(Risk::Unread));
         risks.extend(facts.not_ready.map(Risk::VersionNotReady));
         risks.extend(facts.breaches.into_iter().map(Risk::BrokenRules));
         risks.extend(facts.volumes.missing.map(Risk::MissingVolumes));

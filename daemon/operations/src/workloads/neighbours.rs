@@ -7,7 +7,6 @@ use verbund_api::status::{HOSTS_SHARED, NAMESPACE_KEYS_KEPT};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_machine::claimed_hosts;
-use verbund_machine::format::NEIGHBOURS;
 use verbund_model::neighbours::{ALLOWED_ON_NAMESPACES, namespace_keys};
 use verbund_model::resource::{Cluster, Workload};
 use verbund_model::view::Kind;
@@ -22,7 +21,7 @@ pub async fn warnings(
 ) -> Result<Vec<String>, Failure> {
     let has_keys = |workload: &Workload| !namespace_keys(&workload.spec.manifests).is_empty();
     workloads.retain(|workload| has_keys(workload) || !claimed_hosts(workload).is_empty());
-    if workloads.is_empty() || !client.has_format(NEIGHBOURS).await? {
+    if workloads.is_empty() {
         return Ok(Vec::new());
     }
 

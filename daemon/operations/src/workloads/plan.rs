@@ -9,7 +9,6 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use verbund_agent_core::dry_run::BEING_REMOVED;
 use verbund_agent_core::{Question, ServerDryRun, TriedObject};
-use verbund_api::ProblemKind;
 use verbund_api::wire::{CopyFailed, CopyFound, MAX_DRY_RUN};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
@@ -200,8 +199,5 @@ async fn seal(
 }
 
 fn failure(error: verbund_client::ApiError, cluster: &ClusterName) -> Failure {
-    if matches!(error.kind(), Some(ProblemKind::NoSuchPath | ProblemKind::MethodNotAllowed)) {
-        return Failure::new(t!("plan-server-older"));
-    }
     error.failure(t!("plan-server-tried", cluster = cluster.to_string()))
 }

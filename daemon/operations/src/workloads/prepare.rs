@@ -5,7 +5,6 @@ mod amounts;
 mod bundle;
 mod clusters;
 mod fixed;
-mod format;
 mod generated;
 mod limits;
 mod lost;
@@ -21,7 +20,6 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource};
 use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
-use verbund_machine::format::SUITES;
 use verbund_machine::limits::MAX_CIPHERTEXT;
 use verbund_machine::planner::Rule;
 use verbund_model::resource::{Data, FailoverAuthority, SealedSecret, Workload};
@@ -142,10 +140,7 @@ pub(super) async fn ready_from(
 
     let Parted { mut workload, mut volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
-    if let Some(field) = limits::check_document(&described.workload)? {
-        format::require(client, &workload, &field, SUITES).await?;
-    }
-    format::check(client, &workload, now.as_ref()).await?;
+    limits::check_document(&described.workload)?;
     let seals = how.sealing.seals(client, &workload, in_log.as_ref()).await?;
     if !how.plain_secrets {
         fixed::check_unique(&name, &names)?;
@@ -207,9 +202,7 @@ pub(super) async fn ready_from(
     }
 
     let values: Vec<_> = parts.iter().map(|part| &part.values).collect();
-    if let Some(field) = limits::check_secrets(name.as_str(), &values)? {
-        format::require(client, &workload, &field, SUITES).await?;
-    }
+    limits::check_secrets(name.as_str(), &values)?;
 
     let scope = if how.renew == Renew::All {
         Keep::Nothing
@@ -513,13 +506,12 @@ impl Ready {
 
     /// Returns the hash of the plan that the log must expect, if the user has seen the plan with
     /// the id `seen`. Returns `None` if nothing would change. Fails if the plan has changed since.
-    /// Also accepts an id of earlier releases, which covers only the placement.
     pub async fn expected(&self, client: &Client, seen: Hash) -> Result<Option<Hash>, Failure> {
         if self.is_unchanged() {
             return Ok(None);
         }
         let dry = client.plan(&self.planned()).await?.value;
-        if seen != self.plan_id(&dry) && seen != dry.hash {
+        if seen != self.plan_id(&dry) {
             return Err(Failure::new(t!(
                 "apply-plan-other",
                 workload = self.workload.name.to_string()

@@ -78,7 +78,7 @@ pub async fn preview(
         }
     }
 
-    if !all.is_empty() && client.has_format(verbund_machine::format::ORDERS).await? {
+    if !all.is_empty() {
         let orders: Vec<Order> = read_all(client, Kind::Order).await?;
         let serves = |order: &Order, name: &WorkloadName| {
             order.name == *name || order.shared_workload.as_ref() == Some(name)
@@ -95,7 +95,7 @@ pub async fn preview(
 
         let has_volumes = may_have_volumes(client, &workload).await;
         if has_volumes {
-            data::older::check_outlives_deletion(client, &workload.name).await?;
+            data::check_outlives_deletion(client).await?;
         }
         surplus.push(Surplus { name: workload.name, version, has_volumes });
     }

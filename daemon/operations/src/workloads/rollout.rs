@@ -107,7 +107,7 @@ pub(super) async fn check_first_step(client: &Client, ready: &Ready) -> Result<(
     planned.spec.names.clear();
     let after = client.plan(&planned).await?.value.plan.placement;
 
-    let silences = Silences::ask(client).await;
+    let silences = Silences::ask(client).await?;
     let stays = |cluster: &ClusterName| active(Some(&after)).any(|copy| copy.cluster == *cluster);
     let stopped: Vec<_> =
         first.held.iter().filter(|one| !stays(one) && !is_lost(&silences, one)).collect();
@@ -145,7 +145,7 @@ pub(super) async fn set_hold(
 /// that is not ready has the least to lose. One that is not held may have this version already.
 async fn in_order(client: &Client, workload: &Workload) -> Result<Vec<ClusterName>, Failure> {
     let placement = placing::placement(client, &workload.name).await?;
-    let silences = Silences::ask(client).await;
+    let silences = Silences::ask(client).await?;
 
     let mut copies: Vec<&PlacedCopy> = active(placement.as_ref()).collect();
     copies.sort_by_key(|PlacedCopy { cluster, phase, .. }| {
@@ -166,8 +166,6 @@ fn is_lost(silences: &Silences, cluster: &ClusterName) -> bool {
 /// The answer to the question for a copy's progress.
 enum Heard {
     Progress(Rollout),
-    /// The agent, or a daemon on the way, does not know the question.
-    TooOld,
     /// The reason may pass.
     Nothing(String),
 }
@@ -186,39 +184,17 @@ async fn ask(
     };
 
     let refused = |error: ApiError| match error.kind() {
-        Some(K::NoSuchPath) => Ok(Heard::TooOld),
         Some(K::NotAuthorised | K::KeyRevoked) => Err(super::query::failure(error, name)),
         _ => Ok(Heard::Nothing(error.to_string())),
     };
     answers?.map_or_else(refused, |answers| {
         let copy = answers.copies.into_iter().next().map(|copy| (copy.failed, copy.found));
         Ok(match copy {
-            Some((Some(failed), _)) if failed.reason == "older" => Heard::TooOld,
             Some((Some(failed), _)) => Heard::Nothing(failed.detail),
             Some((None, Some(mut found))) if !found.is_empty() => Heard::Progress(found.remove(0)),
             _ => Heard::Nothing(t!("rollout-unchecked")),
         })
     })
-}
-
-/// Returns the clusters of a workload's active copies that cannot hold it or report its progress.
-pub(super) async fn too_old(
-    client: &Client,
-    name: &WorkloadName,
-) -> Result<Vec<ClusterName>, Failure> {
-    let placement = placing::placement(client, name).await?;
-    let clusters: Vec<&ClusterName> =
-        active(placement.as_ref()).map(|copy| &copy.cluster).collect();
-
-    let mut asking = Vec::new();
-    for cluster in &clusters {
-        asking.push(ask(client, name, cluster));
-    }
-    let all = clusters.iter().zip(futures::future::try_join_all(asking).await?);
-    Ok(all
-        .filter(|(_, heard)| matches!(heard, Heard::TooOld))
-        .map(|(at, _)| (*at).clone())
-        .collect())
 }
 
 /// Returns why the last version is not ready in a cluster. `None` if it is, or if that is unknown.
@@ -246,9 +222,4 @@ pub async fn add_reasons(client: &Client, placement: &mut Placement) {
             *reason = whole;
         }
     }
-}
-
-pub(super) fn needs_update(name: &WorkloadName, clusters: &[ClusterName]) -> Failure {
-    Failure::new(t!("rollout-too-old", workload = name.as_str(), clusters = listed(clusters)))
-        .remedy(t!("rollout-too-old-remedy"))
 }

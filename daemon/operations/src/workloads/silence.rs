@@ -48,11 +48,9 @@ pub struct Silences {
 }
 
 impl Silences {
-    /// Asks the site that answers. Empty if its state cannot be read, because everything else must
-    /// still be shown.
-    pub async fn ask(client: &Client) -> Self {
-        let Ok(status) = client.status().await else { return Self::default() };
-        Self::read(client, &status).await.unwrap_or_default()
+    /// Asks the site that answers. Works without a quorum.
+    pub async fn ask(client: &Client) -> Result<Self, Failure> {
+        Self::read(client, &client.status().await?).await
     }
 
     /// Reads the lists of the site that has this status.

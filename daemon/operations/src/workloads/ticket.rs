@@ -103,20 +103,14 @@ async fn ordered_by_author(
     name: &WorkloadName,
     author: Option<&OrgName>,
 ) -> Result<Option<OrgName>, Failure> {
-    match client.named::<Order>(Kind::Order, name.as_str()).await {
-        Ok(Some(order)) => {
-            let own = match author {
-                Some(known) => Some(known.clone()),
-                None => client.own_organisation().await,
-            };
-            Ok(own.filter(|own| *own == order.customer))
-        }
-        Err(failure) if failure.kind().is_some_and(|kind| kind.status().is_server_error()) => {
-            Err(failure)
-        }
-        // A site of an earlier release does not know orders.
-        Ok(None) | Err(_) => Ok(None),
-    }
+    let Some(order) = client.named::<Order>(Kind::Order, name.as_str()).await? else {
+        return Ok(None);
+    };
+    let own = match author {
+        Some(known) => Some(known.clone()),
+        None => client.own_organisation().await?,
+    };
+    Ok(own.filter(|own| *own == order.customer))
 }
 
 #[must_use]

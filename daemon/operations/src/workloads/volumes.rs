@@ -71,7 +71,7 @@ pub fn note(workload: &Workload) -> String {
     let database = suspected(workload).map(|claims| t!("volumes-database", claims = claims));
     let mut lines: Vec<String> = stay.into_iter().chain(database).collect();
 
-    // An older release stored it like this.
+    // STORED: note_names_the_volumes_that_stay
     if !lines.is_empty() && workload.spec.failover.is_automatic() {
         lines.push(t!("volumes-automatic"));
     }
@@ -167,7 +167,6 @@ mod tests {
         let text = note(&workload("ask", None, &[]));
         assert!(text.contains("kfz") && text.contains("PersistentVolumeClaim data"), "{text}");
         assert!(!text.contains(&t!("volumes-automatic")));
-        // An older release stored it like this.
         assert!(note(&workload("automatic", None, &[])).contains(&t!("volumes-automatic")));
         assert_eq!(note(&workload("automatic", Some("replicated"), &[])), "");
         assert!(

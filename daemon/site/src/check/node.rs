@@ -2,10 +2,9 @@
 
 use verbund_client::Client;
 use verbund_model::view::Kind;
-use verbund_operations::services::order;
 use verbund_operations::services::order::Due;
 use verbund_operations::status::{
-    EXCLUDED, Severity, StatusIssue, assess, own_site_excluded, with_own,
+    EXCLUDED, Severity, StatusIssue, Survey, own_site_excluded, with_own,
 };
 
 use super::{Finding, Verdict, What, number_of};
@@ -24,7 +23,10 @@ pub async fn check(client: &Client) -> Vec<Finding> {
 
     let mut all =
         vec![Finding::new(401, Verdict::Ok, What::Node(status.site.clone(), status.node))];
-    let issues = with_own(client, &status, assess(client, &status, &others).await);
+    let Survey { issues, waiting, .. } =
+        Survey::read(client, client.formats(), &status, &others).await;
+    let issues = with_own(client, &status, issues);
+    let is_incomplete = issues.iter().any(|issue| issue.is_unread);
     all.extend(issues.into_iter().map(finding));
 
     // An excluded site has no connection to the others, so it cannot confirm that all is well.
@@ -32,17 +34,13 @@ pub async fn check(client: &Client) -> Vec<Finding> {
         return all;
     }
 
-    let drills = order::waiting(client)
-        .await
-        .unwrap_or_default()
-        .into_iter()
-        .filter(|(due, _)| *due == Due::Drill);
+    let drills = waiting.orders.into_iter().filter(|(due, _)| *due == Due::Drill);
     all.extend(
         drills.map(|(_, waits)| Finding::new(405, Verdict::Warning, What::Issue(waits.line()))),
     );
 
     for (number, good) in [(402, What::Quorum), (403, What::Sites), (404, What::Work)] {
-        if all.iter().all(|one| one.number != number) {
+        if !is_incomplete && all.iter().all(|one| one.number != number) {
             all.push(Finding::new(number, Verdict::Ok, good));
         }
     }
@@ -79,6 +77,7 @@ mod tests {
                 plain: None,
                 about,
                 is_about_workloads: false,
+                is_unread: false,
                 name,
             })
             .number

@@ -1,6 +1,5 @@
-//! Replaces the sealing key of a site. The site seals its secrets again for the new key. Before log
-//! format 8, their authors must do that. Until then the former key is kept, and the daemon opens
-//! with both.
+//! Replaces the sealing key of a site. The site seals its secrets again for the new key. Until
+//! then the former key is kept, and the daemon opens with both.
 
 use std::path::Path;
 
@@ -9,7 +8,6 @@ use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, read_all};
 use verbund_keys::secret::SealingContext;
 use verbund_keys::{SiteKeys, TokenUri, reseal_secret};
-use verbund_machine::format::BUNDLES;
 use verbund_model::resource::{ReportedFinding, Sealed, SealedSecret, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Command, PublicKey};
@@ -53,7 +51,7 @@ pub async fn prepare(
     let announcement = Change { about, command, precondition: None };
 
     let mut resealing = Vec::new();
-    if !secrets.is_empty() && client.has_format(BUNDLES).await? {
+    if !secrets.is_empty() {
         // The key may be replaced because it was lost. The caller then names the secrets that are left.
         match SiteKeys::open(&keys, unlocking.as_stored()) {
             Ok(opened) => resealing

@@ -14,7 +14,6 @@ access-hidden = Dieser Verbund zeigt jedem Schlüssel nur seinen Anteil; es kann
 access-maybe-hidden = Vielleicht gibt es den Namen trotzdem: Dieser Schlüssel sieht nur seinen Anteil am Verbund.
 access-all-remedy = Den Kontext eines Plattformbetreibers dieses Standorts verwenden.
 access-own-workloads = Das zählt nur die Fachverfahren, die dieser Schlüssel sieht.
-access-needs-format = die Einstellungen „verbund.de/…“ gelten erst ab Log-Format { $format }
 access-unstated = dieser Richtlinie fehlt verbund.de/access, sie würde Need-to-know also beenden
 access-unstated-remedy = „verbund.de/access: need-to-know“ ergänzen. Soll jeder Schlüssel alles lesen, stattdessen „open“ schreiben.
 access-near-miss = Warnung: { $key } hat keine Wirkung. Die Einstellung heißt { $setting }.
@@ -27,8 +26,6 @@ access-keep-days = Jeder Standort löscht dann Einträge des Prüfprotokolls, di
    *[other] { $days } Tage
   } sind. Das lässt sich nicht rückgängig machen.
 access-keeps-all = Das beendet die gemeinsame Aufbewahrungsfrist. Jeder Standort entscheidet selbst, wie lange er das Prüfprotokoll aufbewahrt.
-access-watch-ended = dieser Schlüssel sieht jetzt andere Ressourcen als zuvor, die Änderungen wären also unvollständig
-access-watch-ended-remedy = Die Ressourcen mit „verbund get“ neu auflisten, dann erneut beobachten.
 access-checklist = Dieser Schlüssel sieht nur die Punkte seiner Organisation. Koordinatoren sehen alle.
 prune-beyond-sign-in = diese Anmeldung sieht nicht alle Fachverfahren, die zu { $pattern } passen, und kann sie darum nicht entfernen. Sie umfasst: { $allowed }
 prune-beyond-sign-in-remedy = --prune enger fassen, oder die Fachverfahren in der Regel des Portals für diesen Job erweitern.

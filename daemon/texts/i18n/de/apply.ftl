@@ -76,7 +76,6 @@ plan-id = Plan { $id } (Log-Index { $index })
 plan-stops = kein Cluster passt: { $workload } stoppt und läuft danach nirgends
 plan-no-standby = kein Cluster passt für den Standby
 plan-nothing = die Datei enthält kein Fachverfahren
-plan-server-older = der Daemon dieses Standorts ist zu alt, um API-Server zu fragen. Ihn aktualisieren oder --server weglassen
 plan-server-refused = { $object }: abgelehnt: { $reason }
 plan-server-says = API-Server von { $cluster }: { $created } neu, { $changed } geändert, { $unchanged } unverändert
 plan-server-silent = API-Server von { $cluster }: nicht geprüft: { $reason }

@@ -10,7 +10,6 @@ bundle-sealed = { $workload }: Die Manifeste sind für { $sites } versiegelt.
 bundle-sealed-first = { $workload }: Die Manifeste sind für die Standorte versiegelt, die jetzt passen: { $sites }. Spätere Versionen behalten diese Standorte. Andere wählen Sie in spec.requirements.sites.
 bundle-nowhere = { $workload }: Es gibt keinen Standort, für den sich die Manifeste versiegeln lassen
 bundle-nowhere-remedy = Nennen Sie die Standorte in spec.requirements.sites. „verbund plan“ zeigt, warum keiner passt.
-bundle-for-size = ein Dokument mit mehr als 256 KiB
 bundle-needed = { $workload } hat { $found } KiB; ohne Bundle sind { $most } erlaubt. Lassen Sie --seal=false weg
 bundle-large = Die Manifeste haben mehr als { $most } MiB. Teilen Sie das Fachverfahren auf
 bundle-values = Die Manifeste haben mehr als { $most } Werte, oder ein Objekt hat mehr als { $each }. Teilen Sie das Fachverfahren oder das Objekt auf

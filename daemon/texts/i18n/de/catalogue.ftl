@@ -135,7 +135,6 @@ page-order-unreadable = Dieser Teil ist nicht für die Schlüssel Ihrer Organisa
 page-order-costs = Kosten und Verfügbarkeit
 page-order-incident = Störung melden
 page-order-incident-what = Was funktioniert nicht?
-page-order-resolved = Als behoben melden
 page-order-change = Ändern
 page-order-again = Erneut bestellen
 page-order-withdraw = Zurückziehen

@@ -30,6 +30,7 @@ client-login = kein Benutzerzertifikat erhalten
 client-no-chain = der Standort hat eine leere Zertifikatskette gesendet. Das Log seines Daemons prüfen
 client-reading = { $what } lässt sich nicht lesen
 client-reading-status = der Status lässt sich nicht lesen
+unread = Diese Ausgabe ist unvollständig: { $reason }
 client-stale = Veraltet: Das ist der Stand des Standorts von vor { $age }, bei Index { $index }.
 client-stale-unknown = Veraltet: Das ist der Stand des Standorts bei Index { $index }. Sein Alter ist unbekannt.
 client-session = eine Sitzung für signierte Änderungen lässt sich nicht öffnen

@@ -21,10 +21,9 @@ replica-joining = synchron, holt noch auf
 lag-small = der Standby hält Schritt
 lag-since = der Standby liegt { $age } zurück: Ihm können die Zeilen seit { $since } fehlen
 lag-unknown = der Standby hält nicht Schritt; seit wann, ist nicht bekannt
-lag-unmeasured = der Rückstand wird nicht gemessen; dafür braucht es Log-Format 7 und aktualisierte Agenten
+lag-unmeasured = die Agenten haben den Rückstand nicht gemessen
 replica-current = synchron, hat jede bestätigte Zeile
 
-database-format = { $workload }: { $field } braucht das Log-Format { $format }, aber der Verbund verwendet Format { $current }
 database-no-operator = { $workload } braucht den Operator CloudNativePG ab 1.28, der auf { $clusters } fehlt. Der Plattformbetreiber dort muss ihn installieren.
 database-no-image = { $workload }: Sein Cluster hat weder imageName noch imageCatalogRef, daher wählt der Operator jedes Standorts eine Version von PostgreSQL. Verschiedene Versionen können nicht replizieren.
 database-storage = { $workload }: Seine Datenbank belegt an jedem Standort { $claimed } MiB, aber amounts.storage ist { $stated } MiB. Den Wert erhöhen; sonst passen die Volumes womöglich nicht.

@@ -4,6 +4,7 @@ excluded-not-asked = Der Standort { $site } ist durch die Anordnung { $number } 
 excluded-own-site = { $fact }. Wenn Sie { $site } betreiben, halten Sie dessen Daemon an, und keinen anderen. { $remedy }
 excluded-other-answers = Es antwortet der Standort { $site }. { $remedy }
 excluded-not-stored = Warnung: Ein Ausschluss lässt sich nicht in { $path } speichern. Nach einem Neustart muss dieses Programm ihn erneut erfahren. Machen Sie das Verzeichnis beschreibbar.
+excluded-not-read = Warnung: Die Ausschlüsse in { $path } lassen sich nicht lesen: { $reason }. Dieses Programm fragt vielleicht einen ausgeschlossenen Standort.
 excluded-by = { $site } (Anordnung { $number })
 column-excluded = Ausgeschlossen
 excluded-watch-again = { $fact }. Das Beobachten beginnt von vorn.

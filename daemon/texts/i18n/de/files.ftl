@@ -63,7 +63,7 @@ standby-files-copying = { $state } (rpo { $rpo } s). Bis der Standby aufgeholt h
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = die Dateien werden nicht kopiert, weil das Fachverfahren keinen Standby hat oder noch nicht lief
 standby-secrets-arrived = für den Standort des Standbys versiegelt: { $secrets }
-standby-secret-missing = { $secret } ist nicht angekommen, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob es das Objekt auf { $source } gibt, ob es höchstens 120 KiB hat und ob alle Geheimnisse des Fachverfahrens zusammen in 1 MiB passen (vor Log-Format 8: 128 KiB)
+standby-secret-missing = { $secret } ist nicht angekommen, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob es das Objekt auf { $source } gibt, ob es höchstens 120 KiB hat und ob alle Geheimnisse des Fachverfahrens zusammen in 1 MiB passen
 standby-secret-not-sealed = { $secret } ist noch nicht für den Standort des Standbys versiegelt, darum muss ein Mensch über einen Failover entscheiden. Prüfen, ob der Agent von { $source } läuft
 
 files-current = innerhalb der rpo

@@ -4,7 +4,6 @@ kind-hostings = Hosting
 column-hosted = Nimmt auf
 column-stopped-workloads = Gestoppte Fachverfahren
 did-apply-hosting = hat das Hosting des Standorts { $site } festgelegt: nimmt { $organisations } auf; gestoppt: { $stopped }
-hosting-format = Ein Hosting braucht das Log-Format { $format }.
 hosting-stops = { $workload } stoppt jetzt auf { $cluster }. Es erhält keine andere Kopie, bis ein Platz passt oder sein Betreiber entscheidet.
 hosting-stops-and-moves = { $workload } stoppt jetzt auf { $cluster } und wird auf { $to } eingeplant.
 hosting-moves = { $workload } zieht im nächsten Wartungsfenster von { $cluster } nach { $to } um.

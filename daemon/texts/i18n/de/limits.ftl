@@ -1,7 +1,4 @@
 limit-list = { $workload }: { $field } hat { $found } Einträge; erlaubt sind { $most }
-limit-above = { $field } mit mehr als { $most } Einträgen
-limit-kind = der Name der Art { $kind }
-limit-sealing = das Versiegeln von mehr als { $most } KiB an Secrets oder von mehr als { $keys } Secrets oder erzeugten Werten
 limit-value = { $workload }: { $key } ist zu groß zum Versiegeln. Ein Wert eines Secrets muss als Base64 samt den Metadaten des Secrets in { $most } KiB passen. Auf mehrere Schlüssel aufteilen
 limit-generated = { $workload }: Seine Charts erzeugen zu viele neue Werte. Ein apply versiegelt höchstens { $keys } mit zusammen { $most } KiB. Einige davon in den Werten der Charts setzen oder die Charts in zwei Schritten hinzufügen
 limit-parts-stay = { $workload }: Ungenutzte versiegelte Teile seiner Secrets ließen sich nicht löschen: { $reason }. Das nächste apply versucht es erneut.

@@ -203,7 +203,6 @@ status-waiting-orders = Das wartet auf Ihre Organisation:
 waits-for-federation = Der Verbund antwortet nicht; neuer Versuch folgt ({ $reason })
 order-step-message = Nachricht zur Störung { $incident }
 order-message-form = Eine Nachricht hat 1 bis { $most } Zeichen und keine Steuerzeichen; diese hat { $found } Zeichen
-order-message-format = Versiegelte Nachrichten brauchen das Log-Format { $format }
 order-offer-changed = Der Anbieter hat das Angebot { $entry } geändert, seit es angezeigt wurde. Nichts wurde bestellt; sehen Sie es sich noch einmal an
 order-waits-for-cluster = wartet auf einen Cluster
 order-means-overdue = Die Bestellung wartet seit { $since } darauf, dass { $provider } mit der Bereitstellung beginnt.

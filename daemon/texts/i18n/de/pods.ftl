@@ -16,7 +16,6 @@ pods-exit = Zuletzt endete er mit Exit-Code { $code }.
 pods-none = Der Cluster hat keine Objekte dieses Fachverfahrens.
 pods-omitted = Nicht gezeigte Objekte und Pods: { $count }. Die mit Problemen stehen vorn.
 pods-unread = Der Agent kann Objekte dieser Arten nicht lesen: { $kinds }.
-pods-daemon-older = Der gefragte Daemon ist zu alt, um Objekte und Pods zu zeigen. Aktualisieren Sie ihn, oder fragen Sie einen anderen Standort.
 page-pods = Objekte und Pods
 page-pods-of = { $workload }: Objekte und Pods
 page-pods-show = Objekte und Pods anzeigen

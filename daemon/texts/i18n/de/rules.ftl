@@ -57,7 +57,6 @@ rules-none = der Verbund hat noch keine Regeln
 rules-none-remedy = Ein Koordinator schlägt sie vor: verbund apply -f /usr/share/verbund/rules/default-rules.yaml
 rules-tried = der Bericht über { $name } lässt sich nicht lesen
 rules-tried-measuring = { $name } lässt sich nicht messen
-rules-daemon-older = der Daemon dieses Standorts ist zu alt für Berichte; er muss aktualisiert werden
 rules-site-older = der Daemon des Standorts { $site } ist zu alt zum Messen; er muss aktualisiert werden
 rules-no-report = { $name } wurde noch nicht gemessen
 rules-no-report-remedy = Die erste Messung dauert bis zu einigen Minuten. „verbund status“ zeigt, ob der Agent des Clusters verbunden ist.

@@ -74,7 +74,7 @@ status-placing-partly = { $count ->
     [one] { $workload }: eine Kopie läuft; für eine weitere passt kein Cluster (verbund why { $workload })
    *[other] { $workload }: { $count } Kopien laufen; für eine weitere passt kein Cluster (verbund why { $workload })
 }
-status-placing-unread = der Zustand der Fachverfahren ist unbekannt, weil er nicht lesbar ist ({ $reason }). Den ganzen Fehler zeigt: verbund get placements
+status-unread = dieser Status ist unvollständig: { $reason }
 status-placing-lost = { $workload }: läuft nicht; { $waiting }. Der Standort ist ausgefallen und kann das nicht bestätigen. Weiß sein Plattformbetreiber sicher, dass die Kopie dort gestoppt ist, führt er aus: { $command }
 status-several-down = { $count } Fachverfahren stehen aus demselben Grund still ({ $workloads }). Das erste: { $first }
 status-several = { $count } Fachverfahren haben dasselbe Problem ({ $workloads }). Das erste: { $first }

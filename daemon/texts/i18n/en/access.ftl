@@ -14,7 +14,6 @@ access-hidden = This federation shows each key only its share, so others may exi
 access-maybe-hidden = It may exist anyway: this key sees only its share of the federation.
 access-all-remedy = Use the context of a Plattformbetreiber of this site.
 access-own-workloads = This counts only the workloads that this key sees.
-access-needs-format = the settings "verbund.de/…" count only from log format { $format } on
 access-unstated = this policy lacks verbund.de/access, so it would end need-to-know
 access-unstated-remedy = Add "verbund.de/access: need-to-know". To let every key read everything, write "open" instead.
 access-near-miss = warning: { $key } has no effect. The setting is called { $setting }.
@@ -27,8 +26,6 @@ access-keep-days = Every site will delete audit records that are older than { $d
    *[other] { $days } days
   }. This cannot be undone.
 access-keeps-all = This ends the common retention period. Each site decides how long it keeps audit records.
-access-watch-ended = this key now sees other resources than before, so the changes would be incomplete
-access-watch-ended-remedy = List the resources again with "verbund get", then watch again.
 access-checklist = This key sees only the items of its own organisation. Coordinators see all.
 prune-beyond-sign-in = this sign-in does not see all workloads that match { $pattern }, so it cannot prune them. It covers: { $allowed }
 prune-beyond-sign-in-remedy = Narrow --prune, or extend the workloads in the portal's rule for this job.

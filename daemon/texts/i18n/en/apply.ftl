@@ -76,7 +76,6 @@ plan-id = plan { $id } (log index { $index })
 plan-stops = no cluster fits: { $workload } stops, and then runs nowhere
 plan-no-standby = no cluster fits for the standby
 plan-nothing = there is no workload in the file
-plan-server-older = this site's daemon is too old to ask API servers. Update it, or leave out --server
 plan-server-refused = { $object }: refused: { $reason }
 plan-server-says = API server of { $cluster }: { $created } new, { $changed } changed, { $unchanged } unchanged
 plan-server-silent = API server of { $cluster }: not checked: { $reason }

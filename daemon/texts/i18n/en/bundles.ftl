@@ -10,7 +10,6 @@ bundle-sealed = { $workload }: the manifests are sealed for { $sites }.
 bundle-sealed-first = { $workload }: the manifests are sealed for the sites that fit now: { $sites }. Later versions keep these sites. To choose others, name them in spec.requirements.sites.
 bundle-nowhere = { $workload }: there is no site to seal the manifests for
 bundle-nowhere-remedy = Name the sites in spec.requirements.sites. "verbund plan" shows why none fits.
-bundle-for-size = a document of more than 256 KiB
 bundle-needed = { $workload } has { $found } KiB; without a bundle, the limit is { $most }. Leave out --seal=false
 bundle-large = the manifests have more than { $most } MiB. Split the workload
 bundle-values = the manifests have more than { $most } values, or one object has more than { $each }. Split the workload or the object

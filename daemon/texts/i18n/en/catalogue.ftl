@@ -135,7 +135,6 @@ page-order-unreadable = This part is not sealed for your organisation's keys. Th
 page-order-costs = Costs and availability
 page-order-incident = Report an incident
 page-order-incident-what = What does not work?
-page-order-resolved = Report as resolved
 page-order-change = Change
 page-order-again = Order again
 page-order-withdraw = Withdraw

@@ -30,6 +30,7 @@ client-login = cannot get a user certificate
 client-no-chain = the site sent an empty certificate chain. Check the log of its daemon
 client-reading = cannot read { $what }
 client-reading-status = cannot read the status
+unread = This output is incomplete: { $reason }
 client-stale = Stale: this is the state that the site had { $age } ago, at index { $index }.
 client-stale-unknown = Stale: this is the state of the site at index { $index }. Its age is unknown.
 client-session = cannot open a session for signed changes

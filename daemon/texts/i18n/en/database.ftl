@@ -21,10 +21,9 @@ replica-joining = synchronous, still catching up
 lag-small = the standby keeps up
 lag-since = the standby is { $age } behind: it may lack the rows written since { $since }
 lag-unknown = the standby does not keep up, and it is not known since when
-lag-unmeasured = the lag is not measured; that needs log format 7 and updated agents
+lag-unmeasured = the agents have not measured the lag
 replica-current = synchronous, has every acknowledged row
 
-database-format = { $workload }: { $field } needs log format { $format }, but the federation uses format { $current }
 database-no-operator = { $workload } needs the CloudNativePG operator, 1.28 or newer, which is missing on { $clusters }. Ask the Plattformbetreiber there to install it.
 database-no-image = { $workload }: its Cluster has no imageName or imageCatalogRef, so each site's operator chooses a version of PostgreSQL. Different versions cannot replicate.
 database-storage = { $workload }: its database claims { $claimed } MiB at each site, but amounts.storage is { $stated } MiB. Raise it; otherwise the volumes may not fit.

@@ -63,7 +63,7 @@ standby-files-copying = { $state } (rpo { $rpo } s). Until the standby has caugh
 standby-files-trouble = { $state } (rpo { $rpo } s): { $cause }. { $remedy }
 standby-files-nowhere = the files are not copied, because the workload has no standby or has not run yet
 standby-secrets-arrived = sealed for the standby's site: { $secrets }
-standby-secret-missing = { $secret } has not arrived, so a person must decide about a failover. Check that it exists on { $source }, that it has at most 120 KiB, and that all secrets of the workload together fit into 1 MiB (before log format 8: 128 KiB)
+standby-secret-missing = { $secret } has not arrived, so a person must decide about a failover. Check that it exists on { $source }, that it has at most 120 KiB, and that all secrets of the workload together fit into 1 MiB
 standby-secret-not-sealed = { $secret } is not sealed for the standby's site yet, so a person must decide about a failover. Check that the agent of { $source } runs
 
 files-current = within rpo

@@ -4,7 +4,6 @@ kind-hostings = Hosting
 column-hosted = Hosts
 column-stopped-workloads = Stopped workloads
 did-apply-hosting = set the hosting of the site { $site }: hosts { $organisations }; stopped { $stopped }
-hosting-format = A Hosting needs log format { $format }.
 hosting-stops = { $workload } stops on { $cluster } now. It gets no other copy until a place fits, or its owner decides.
 hosting-stops-and-moves = { $workload } stops on { $cluster } now, and is planned on { $to }.
 hosting-moves = { $workload } moves from { $cluster } to { $to } in its next maintenance window.

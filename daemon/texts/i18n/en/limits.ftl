@@ -1,7 +1,4 @@
 limit-list = { $workload }: { $field } has { $found } entries; the limit is { $most }
-limit-above = { $field } with more than { $most } entries
-limit-kind = the name of the kind { $kind }
-limit-sealing = sealing more than { $most } KiB of Secrets, or more than { $keys } Secrets or generated values,
 limit-value = { $workload }: { $key } is too large to be sealed. A value of a Secret must fit into { $most } KiB as base64, with the Secret's metadata. Split it into several keys
 limit-generated = { $workload }: its charts generate too many new values. One apply seals at most { $keys }, with { $most } KiB in total. Set some of them in the charts' values, or add the charts in two steps
 limit-parts-stay = { $workload }: unused sealed parts of its Secrets could not be deleted: { $reason }. The next apply tries again.

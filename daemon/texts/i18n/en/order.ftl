@@ -203,7 +203,6 @@ status-waiting-orders = Waiting for your organisation:
 waits-for-federation = waiting for the federation ({ $reason })
 order-step-message = message about incident { $incident }
 order-message-form = a message has 1 to { $most } characters and no control characters; this one has { $found } characters
-order-message-format = sealed messages need log format { $format }
 order-offer-changed = the provider has changed the offer { $entry } since it was shown. Nothing was ordered; look at it again
 order-waits-for-cluster = waiting for a cluster
 order-means-overdue = The order has waited since { $since } for { $provider } to begin setting the service up.

@@ -16,7 +16,6 @@ pods-exit = It last ended with exit code { $code }.
 pods-none = The cluster has no objects of this workload.
 pods-omitted = Objects and pods that are not shown: { $count }. Those with problems come first.
 pods-unread = The agent cannot read objects of these kinds: { $kinds }.
-pods-daemon-older = The daemon that was asked is too old to show objects and pods. Update it, or ask another site.
 page-pods = Objects and pods
 page-pods-of = { $workload }: objects and pods
 page-pods-show = Show objects and pods

@@ -57,7 +57,6 @@ rules-none = the federation has no rules yet
 rules-none-remedy = A coordinator proposes them: verbund apply -f /usr/share/verbund/rules/default-rules.yaml
 rules-tried = cannot read the report about { $name }
 rules-tried-measuring = cannot measure { $name }
-rules-daemon-older = this site's daemon is too old for reports; update it
 rules-site-older = the daemon of the site { $site } is too old to measure; update it
 rules-no-report = { $name } has not been measured yet
 rules-no-report-remedy = The first measurement takes up to a few minutes. "verbund status" shows whether the cluster's agent is connected.

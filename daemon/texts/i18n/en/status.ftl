@@ -70,7 +70,7 @@ status-placing-partly = { $count ->
     [one] { $workload }: one copy runs; no cluster fits for another one (verbund why { $workload })
    *[other] { $workload }: { $count } copies run; no cluster fits for another one (verbund why { $workload })
 }
-status-placing-unread = the state of the workloads is unknown, because it cannot be read ({ $reason }). To see the full error, run: verbund get placements
+status-unread = this status is incomplete: { $reason }
 status-placing-lost = { $workload }: not running; { $waiting }. The site is lost, so it cannot confirm that. If its Plattformbetreiber is certain that the copy has stopped there, run: { $command }
 status-several-down = { $count } workloads are down for the same reason ({ $workloads }). The first: { $first }
 status-several = { $count } workloads need attention for the same reason ({ $workloads }). The first: { $first }

@@ -44,6 +44,7 @@ mod pod_security;
 mod pods;
 mod pruning;
 mod repositories;
+mod resource_pages;
 mod root;
 mod rotation;
 mod rules;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use verbund_api::wire::watched_by_default;
 use verbund_client::escape;
 use verbund_client::failure::Failure;
 use verbund_model::view::{Kind, Resource};
@@ -15,23 +14,26 @@ use crate::WebUi;
 use crate::html::{Block, Cell, Page, Table};
 use crate::parts::{documents, listing, path, search, section, sites};
 use crate::server::input::Input;
+use crate::server::live::is_mirrored;
 
-/// Lists the kinds that the page follows, with their number of resources.
+/// Lists all kinds, with their number of resources.
 pub fn kinds(ui: &WebUi) -> Page {
     let counts = ui.live.counts();
     let row = |kind: Kind| {
         let count = if matches!(kind, Kind::Change | Kind::Incident) {
             let open = ui.live.every(kind).iter().filter(|one| ticket::is_open(one)).count();
             t!("page-count-open", count = open)
-        } else {
+        } else if is_mirrored(kind) {
             counts.get(&kind).copied().unwrap_or_default().to_string()
+        } else {
+            "-".to_owned()
         };
         vec![Cell::link(name(kind), path("/resources", kind.plural())), count.into()]
     };
     let table = Table {
         caption: t!("page-resources"),
         head: vec![t!("column-kind"), t!("page-number")],
-        rows: watched_by_default().map(row).collect(),
+        rows: Kind::ALL.iter().copied().map(row).collect(),
         empty: String::new(),
     };
     let title = t!("page-resources");
@@ -54,7 +56,7 @@ pub async fn list(ui: &WebUi, kind: &str, input: &Input) -> Result<Option<Page>,
     let to = path("/resources", kind.plural());
     let to_all = whole_list(kind, &wanted);
 
-    let asks_site = input.has("all");
+    let asks_site = input.has("all") || !is_mirrored(kind);
     let (mut shown, count, further) = if asks_site {
         let (found, next) = search_at_site(ui, kind, &wanted, input.get("continue")).await?;
         let next = next.map(|token| format!("{to_all}&continue={}", escape(&token)));

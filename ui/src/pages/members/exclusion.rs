@@ -98,6 +98,7 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
         ..Form::default()
     };
 
+    let live = live_directives(ui).await;
     let sections = vec![
         section("begin", t!("page-exclude-begin"), vec![Block::Form(draw)]),
         section(
@@ -109,7 +110,7 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
             "past",
             t!("page-directives"),
             vec![
-                Block::Table(past(ui).await),
+                Block::Table(past(ui, live.as_deref().unwrap_or_default())),
                 Block::Links(vec![Cell::link(t!("page-coordinators"), "/coordinators")]),
             ],
         ),
@@ -120,12 +121,13 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
         waiting.into_iter().chain([Block::Text(t!("page-exclusion-text"))]).collect();
     lead.extend((!decides(ui)).then(|| Block::Text(t!("page-decides-who"))));
     lead.extend(coordinators::nameless(ui));
+    lead.extend(live.as_ref().err().map(status::unread));
     lead.extend(coordinators::sealing(ui).await);
     Page { title: t!("page-exclusion"), lead, sections, ..Page::default() }
 }
 
 /// Lists all directives in force, the newest first.
-async fn past(ui: &WebUi) -> Table {
+fn past(ui: &WebUi, live: &[DirectiveView]) -> Table {
     let row =
         |hash: Hash, order: &DirectiveAction, issued: Millis, is_recorded: bool| -> Vec<Cell> {
             let link =
@@ -138,7 +140,7 @@ async fn past(ui: &WebUi) -> Table {
         };
 
     let mut all = BTreeMap::new();
-    for one in live_directives(ui).await {
+    for one in live {
         all.insert((one.number, one.hash), row(one.hash, &one.order, one.issued, one.recorded));
     }
     for one in ui.live.typed::<RecordedDirective>(Kind::Directive) {
@@ -160,14 +162,14 @@ async fn past(ui: &WebUi) -> Table {
 
 /// Returns the directives that the site enforces, if it warns that the log lacks one. Otherwise the
 /// page need not wait for the site.
-async fn live_directives(ui: &WebUi) -> Vec<DirectiveView> {
+async fn live_directives(ui: &WebUi) -> Result<Vec<DirectiveView>, Failure> {
     let last = ui.live.last_status().filter(|_| !ui.live.is_old());
     if !last.is_some_and(|last| {
         last.status.warnings.iter().any(|warning| warning.name == "directive-unrecorded")
     }) {
-        return Vec::new();
+        return Ok(Vec::new());
     }
-    ui.client.directives().await.unwrap_or_default()
+    ui.client.directives().await
 }
 
 /// Prepares an exclusion and shows its consequences to the first signer.
@@ -419,14 +421,18 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         Some(last) => issues_of_placings(&ui.live, &last.status).await,
         None => Vec::new(),
     };
-    let down: Vec<Cell> = issues.iter().filter(|one| one.is_error()).map(status::line).collect();
+    let down: Vec<Cell> =
+        issues.iter().filter(|one| one.is_error() || one.is_unread).map(status::line).collect();
     let mut to_do = Vec::new();
     if view.order.is_exclusion() {
         to_do.extend(checklist::of_directive(ui, &view.hash).await);
         to_do.extend(remaining_owners(ui, &view.order));
     } else {
-        let lines: Vec<Cell> =
-            issues.iter().filter(|one| !one.is_error()).map(status::line).collect();
+        let lines: Vec<Cell> = issues
+            .iter()
+            .filter(|one| !one.is_error() && !one.is_unread)
+            .map(status::line)
+            .collect();
         let title = t!("page-to-know");
         to_do.extend((!lines.is_empty()).then_some(Block::Alert {
             tone: Tone::Warning,

@@ -62,7 +62,7 @@ async fn read<'a>(
     let (directive, hash) = (received.directive().clone(), Directive::hash_of(signed));
 
     let standing =
-        Standing::read(&ui.client, &ui.live, federation, proposal, received, ui.key).await;
+        Standing::read(&ui.client, &ui.live, federation, proposal, received, ui.key).await?;
     Ok((Draft { federation, proposal, directive, hash }, standing))
 }
 

@@ -141,11 +141,14 @@ pub async fn news(shop: &Shop<'_>) -> Vec<Block> {
         if let Some(count) = own.incidents.get(&order.name).filter(|_| !order.state.is_final()) {
             lines.push(line(t!("page-has-incidents", count = *count), "#incidents"));
         }
-        if let Some(Some(at)) = replies.get(&order.name) {
-            let provider = shop.called(&order.provider);
-            let text = t!("alerts-reply", provider = provider, at = local(*at));
-            lines.push(line(text, "#incidents"));
-        }
+        let reply = match replies.get(&order.name) {
+            Some(Ok(Some(at))) => {
+                Some(t!("alerts-reply", provider = shop.called(&order.provider), at = local(*at)))
+            }
+            Some(Err(_)) => Some(t!("page-history-unread")),
+            Some(Ok(None)) | None => None,
+        };
+        lines.extend(reply.map(|text| line(text, "#incidents")));
     }
 
     let of_orders = news::message(t!("page-home-news"), lines, "/orders");

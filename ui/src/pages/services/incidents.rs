@@ -14,7 +14,7 @@ use crate::html::{Block, Cell, Field, Post, Section, Tone};
 use crate::pages::services::order::Opened;
 use crate::pages::services::order_steps::form;
 use crate::parts::shop::Shop;
-use crate::parts::{self, heading, line};
+use crate::parts::{self, heading};
 use crate::server::input::Input;
 
 /// The number of closed incidents shown.
@@ -125,22 +125,13 @@ fn text_field(label: String) -> Field {
 }
 
 fn report_form(opened: &Opened<'_>) -> Block {
-    let label = t!("page-order-incident-what");
-    let (step, field) = match opened.has_history {
-        true => ("message", text_field(label)),
-        false => ("incident", line("reason", label, t!("page-order-reason-hint"))),
-    };
+    let field = text_field(t!("page-order-incident-what"));
     let fields = vec![Field::Hidden("incident", String::new()), field];
-    Block::Form(form(opened.found, step, fields, t!("page-send-report")))
+    Block::Form(form(opened.found, "message", fields, t!("page-send-report")))
 }
 
 fn reply_form(opened: &Opened<'_>, incident: &Incident) -> Option<Block> {
     let mut fields = vec![Field::Hidden("incident", incident.name.to_string())];
-    if !opened.has_history {
-        return opened.party.is_provider.then(|| {
-            Block::Form(form(opened.found, "resolved", fields, t!("page-order-resolved")))
-        });
-    }
 
     fields.push(text_field(t!("page-your-message")));
     // The federation closes its own incidents when their cause is gone.

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
-use verbund_machine::ORDER_HISTORY;
 use verbund_model::catalogue::{MonthlyStatement, Offer, OrderEvent, OrderState, Unit};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
@@ -38,8 +37,6 @@ pub struct Opened<'a> {
     pub offer: Option<&'a Offer>,
     /// `None` if no site has answered.
     pub history: Option<&'a [OrderEvent]>,
-    /// Whether the log format has a history and sealed messages.
-    pub has_history: bool,
     pub incidents: Vec<(Arc<Resource>, Incident)>,
 }
 
@@ -57,18 +54,15 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let read = async {
         tokio::join!(
             history::read(&ui.client, &order.name),
-            ui.client.has_format(ORDER_HISTORY),
             ui.live.read_history(order.name.as_str())
         )
     };
-    let (history, has_history) = match tokio::time::timeout(PATIENCE, read).await {
-        Ok((history, format, incidents)) => (incidents.and(history).ok(), format.unwrap_or(true)),
-        Err(_) => (None, true),
-    };
+    let read = tokio::time::timeout(PATIENCE, read).await.ok();
+    let history = read.and_then(|(history, incidents)| incidents.and(history).ok());
 
     let (keys, offer, history) = (keys.as_ref(), offer.as_deref(), history.as_deref());
     let (shop, found, incidents) = (&shop, &found, incidents::of(&shop, order));
-    let opened = Opened { shop, found, party, keys, offer, history, has_history, incidents };
+    let opened = Opened { shop, found, party, keys, offer, history, incidents };
     let statements = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{name}."));
     let statements: Vec<_> =
         statements.iter().map(|one| statement::at(one, now()).into_owned()).collect();
@@ -82,7 +76,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     sections.extend(costs(&statements));
     sections.extend(order_steps::usage(&opened));
     sections.extend(incidents::section(&opened));
-    sections.extend(opened.history());
+    sections.push(opened.history());
     sections.extend(order_steps::ending(&opened).await);
 
     let (head, mut lead) = opened.head(statements.last());
@@ -320,7 +314,7 @@ impl Opened<'_> {
         Some(section("wanted", t!("order-wanted"), blocks))
     }
 
-    fn history(&self) -> Option<Section> {
+    fn history(&self) -> Section {
         let post = |event: &OrderEvent| Post {
             author: self.shop.called(&event.organisation),
             time: local(event.at),
@@ -333,7 +327,7 @@ impl Opened<'_> {
             Some(all) => Block::Thread(all.iter().rev().map(post).collect()),
             None => Block::Text(t!("page-history-unread")),
         };
-        self.has_history.then(|| section("history", t!("page-order-history"), vec![block]))
+        section("history", t!("page-order-history"), vec![block])
     }
 }
 

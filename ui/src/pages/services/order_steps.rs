@@ -11,8 +11,7 @@ use verbund_operations::services::order::ending::{self, Effect, Request};
 use verbund_operations::services::order::fulfil::Progress;
 use verbund_operations::services::order::key::OrderKeys;
 use verbund_operations::services::order::sealed::Access;
-use verbund_operations::services::order::{Due, Found, fulfil, history, report_usage};
-use verbund_operations::workloads::ticket;
+use verbund_operations::services::order::{Due, Found, fulfil, report_usage};
 use verbund_texts::t;
 use verbund_view::{numbers, orders as view};
 
@@ -169,7 +168,7 @@ pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<Str
     let mut found = shop.current(&name).await?.ok_or_else(gone)?;
 
     // What is said about an incident or used stays true, whatever happens to the order.
-    let is_independent = ["message", "incident", "resolved", "usage"].contains(&step);
+    let is_independent = ["message", "usage"].contains(&step);
     if !is_independent && found.version != form.parse::<u64>("version")? {
         let now = view::meaning_with(&found.order, &shop.called(&found.order.provider));
         return Err(Failure::usage(t!("page-subject-changed")).remedy(now));
@@ -183,12 +182,6 @@ pub async fn act(ui: &WebUi, name: &str, step: &str, form: &Input) -> Result<Str
         "message" => {
             return incidents::send(&shop, &found.order, form).await.map(|()| back + "#incidents");
         }
-        "incident" => {
-            let reporter = ticket::Reporter::Customer(found.order.customer);
-            ticket::open_incident(&ui.client, history::new_incident(&name)?, name, reason, reporter)
-                .await?
-        }
-        "resolved" => ticket::close_incident(form.parse("incident")?),
         "undo" => return undo_change(ui, &found).await.map(|()| back),
         "fulfil" => return record_work(ui, &mut found, form).await.map(|()| back),
         "end" => return end(ui, &found, Request::End, form).await.map(|()| back),

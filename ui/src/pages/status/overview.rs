@@ -7,7 +7,9 @@ use verbund_machine::planner::SiteLoss;
 use verbund_model::resource::{ChangeTicket, Site, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{SiteName, WorkloadName};
-use verbund_operations::status::{StatusIssue, assess, stops_writes, to_prove, verdict, with_own};
+use verbund_operations::status::{
+    StatusIssue, assess, format_alarm, stops_writes, to_prove, verdict, with_own,
+};
 use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
@@ -33,10 +35,21 @@ pub async fn page(ui: &WebUi) -> Page {
         return Page { title, lead, ..Page::default() };
     };
 
-    let issues = assess(&ui.live, &last.status, &ui.live.others()).await;
+    let mut status = last.status.clone();
+    status.alarms.splice(0..0, ui.live.formats().and_then(|all| format_alarm(&all, &last.status)));
+    let issues = assess(&ui.live, &status, &ui.live.others()).await;
     let mut issues = with_own(&ui.client, &last.status, issues);
     issues.splice(0..0, to_prove(&last.status, Some(ui.key)));
     let (to_do, me, all_losses) = (ToDo::read(ui).await, Me::of(ui), ui.live.losses());
+
+    let workloads = health::all(ui).await;
+    let unread = ui.live.unread();
+    for failure in to_do.waiting.unread.iter().chain(&unread).chain(workloads.as_ref().err()) {
+        let issue = StatusIssue::unread(failure);
+        if !issues.contains(&issue) {
+            issues.push(issue);
+        }
+    }
 
     let mut lead: Vec<Block> = urgent(&to_do.waiting).into_iter().collect();
     let mut state = None;
@@ -54,7 +67,7 @@ pub async fn page(ui: &WebUi) -> Page {
     };
     lead.extend(exceptions::rejected(ui, is_mine));
 
-    let workloads = health::all(ui).await.unwrap_or_default();
+    let workloads = workloads.unwrap_or_default();
     let head = Head { state, ..head(&me, &last.status, &workloads, &to_do) };
 
     let mut sections = to_do.sections();

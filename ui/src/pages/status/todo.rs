@@ -10,7 +10,7 @@ use verbund_texts::{local, t};
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
 use crate::pages::members::hand_over;
-use crate::parts::status::urgent;
+use crate::parts::status::{unread, urgent};
 use crate::parts::waiting::ToDo;
 use crate::parts::{SOON_MS, line, path, reviews, section};
 use crate::server::input::Input;
@@ -25,7 +25,10 @@ pub async fn page(ui: &WebUi) -> Page {
     sections.extend(endings(ui));
     Page {
         title: t!("page-waiting"),
-        lead: urgent(&to_do.waiting).into_iter().collect(),
+        lead: urgent(&to_do.waiting)
+            .into_iter()
+            .chain(to_do.waiting.unread.iter().map(unread))
+            .collect(),
         sections,
         ..Page::default()
     }

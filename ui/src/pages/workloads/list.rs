@@ -71,7 +71,7 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Option<Page>, Failure> {
     let mut sections = vec![section("list", caption, blocks.collect())];
     // Visitors see only the workloads that their sign-in names.
     if !shop.me.is_visitor {
-        sections.extend(kept::show(&Stored::read(&ui.live).await.kept_data));
+        sections.extend(kept::show(&Stored::read(&ui.live).await?.kept_data));
     }
     Ok(Some(Page {
         title: t!("page-workloads"),

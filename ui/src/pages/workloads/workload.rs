@@ -75,7 +75,7 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         Err(failure) => section("history", t!("page-history"), vec![unread(failure)]),
     });
 
-    let reported = rows_of(&ui.live, &workload.name).await;
+    let reported = rows_of(&ui.live, &workload.name).await?;
     let kept_data: Vec<KeptData> = reported.iter().filter_map(|row| KeptData::of(row)).collect();
     sections.extend(kept::show(&kept_data));
 

@@ -33,7 +33,8 @@ impl Live {
     /// Returns a resource with all its fields, even if the watch leaves it out.
     pub async fn whole(&self, kind: Kind, name: &str) -> Result<Option<Arc<Resource>>, Failure> {
         match (kind, self.one(kind, name)) {
-            (Kind::Workload, Some(_)) | (Kind::Change | Kind::Incident, None) => {
+            (Kind::Workload, Some(_))
+            | (Kind::Change | Kind::Incident | Kind::OrderEvent, None) => {
                 Ok(self.in_time(self.client.get_stale(kind, name)).await?.map(Arc::new))
             }
             (_, known) => Ok(known),

@@ -1,5 +1,5 @@
 //! Checks the values of Verbund's own annotations. Agents do not refuse these mistakes, so that
-//! they keep running the workloads that an earlier release has accepted.
+//! they keep running the workloads that are already in the log.
 
 use serde_json::Value;
 use verbund_agent_core::claims::Way;

@@ -1,5 +1,5 @@
 //! Checks the quantities in manifests, such as `memory: 512Mi`. Only the client does that, so that
-//! agents keep running what earlier releases have accepted.
+//! agents keep running the workloads that are already in the log.
 
 #[cfg(test)]
 mod tests;

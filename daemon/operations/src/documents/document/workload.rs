@@ -87,8 +87,7 @@ pub(super) fn outline(
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     let mut wrong = unknown_fields(fields);
     wrong.extend(level.err());
-    // The log refuses these fields without a value, because earlier releases do. Templates often
-    // write them like that.
+    // The log refuses these fields without a value. Templates often write them like that.
     let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
     let optional = ["data", "names", "hold", "charts", "patches"];
     fields.retain(|field, value| !(optional.contains(&&**field) && is_empty(value)));

@@ -132,9 +132,8 @@ fn unquoted_codes_stay_text_in_the_catalogue() {
 }
 
 #[test]
-fn catalogue_values_match_earlier_releases() {
-    // Earlier releases used this library. The only difference is in codes that a number would
-    // shorten.
+fn catalogue_values_match_the_yaml_library() {
+    // The only difference is in codes that a number would shorten.
     for text in [
         "12.50",
         "yes",

@@ -119,14 +119,13 @@ impl Facts {
         let read = Resources::read(lists, exclusions);
         let resources = lists.remembered("checklists".to_owned(), KINDS, read).await?;
 
-        // Daemons of earlier releases know neither of the following kinds.
-        let data_copies = lists.all_typed(Kind::DataCopy).await.unwrap_or_default();
+        let data_copies = lists.all_typed(Kind::DataCopy).await?;
         let mut known = Arc::default();
         if let Some(newest) = resources.orders.iter().map(|(version, _)| version).max() {
             let read = async {
-                let events = lists.matching(Kind::OrderEvent, "spec.act=access-set").await;
+                let events = lists.matching(Kind::OrderEvent, "spec.act=access-set").await?;
                 let events: Vec<OrderEvent> =
-                    events.iter().flatten().flat_map(|one| from_resource(one)).collect();
+                    events.iter().map(|one| from_resource(one)).collect::<Result<_, _>>()?;
                 Ok(access_set(events.iter()))
             };
             // A site is asked, so an order may change meanwhile. That leads to another key.

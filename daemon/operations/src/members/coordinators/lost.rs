@@ -22,7 +22,7 @@ pub struct Preview {
 pub async fn preview(client: &Client, numbers: &[usize]) -> Result<Preview, Failure> {
     let lives = client.status().await?.coordinators.keys;
     let all: Vec<KeyId> = lives.iter().map(|life| life.key).collect();
-    Preview::of(&all, &CoordinatorNames::read(client).await, client.known_key(), numbers)
+    Preview::of(&all, &CoordinatorNames::read(client).await?, client.known_key(), numbers)
 }
 
 impl Preview {

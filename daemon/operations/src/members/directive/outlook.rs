@@ -26,6 +26,15 @@ pub struct Outlook {
     pub warnings: Vec<String>,
 }
 
+impl Outlook {
+    /// Adds what remains to an impact. Signing does not need that, so a failed read is a warning.
+    pub(in crate::members) async fn of(client: &Client, impact: Impact) -> Self {
+        let unchanged = Unchanged::read(client, &impact).await;
+        let warnings = Vec::from_iter(unchanged.as_ref().err().map(crate::unread::text));
+        Self { impact: Some(impact), unchanged: unchanged.unwrap_or_default(), warnings }
+    }
+}
+
 /// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be
 /// excluded.
 pub(super) async fn outlook(client: &Client, directive: &Directive) -> Outlook {
@@ -40,12 +49,9 @@ pub(super) async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     let reason = match tokio::time::timeout(IMPACT_TIMEOUT, drawn).await {
         Ok(Ok(Drawn { directive: now, impact })) => {
             let other = (now.order != directive.order).then(|| t!("directive-other-order"));
-            let unchanged = Unchanged::read(client, &impact).await;
-            return Outlook {
-                impact: Some(impact),
-                unchanged,
-                warnings: other.into_iter().collect(),
-            };
+            let mut outlook = Outlook::of(client, impact).await;
+            outlook.warnings.extend(other);
+            return outlook;
         }
         Ok(Err(failure)) => failure.problem().to_owned(),
         Err(_) => t!("client-deadline", seconds = IMPACT_TIMEOUT.as_secs()),

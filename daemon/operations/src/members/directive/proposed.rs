@@ -86,7 +86,7 @@ pub async fn propose_once(
         one.approvals.contains(&author) && earlier.is_some_and(|one| one.order == directive.order)
     };
 
-    match same(client, federation, &directive).await.into_iter().find(is_repeated) {
+    match same(client, federation, &directive).await?.into_iter().find(is_repeated) {
         Some(proposal) => Ok(proposal.hash),
         None => propose(client, federation, signed, audience).await,
     }
@@ -94,19 +94,23 @@ pub async fn propose_once(
 
 /// Returns the open proposals that exclude the same member. Another one would share the signatures
 /// with them.
-pub async fn same(client: &Client, federation: &Federation, wanted: &Directive) -> Vec<Proposal> {
-    let proposals = client.list_stale(Kind::Proposal).await.unwrap_or_default();
+pub async fn same(
+    client: &Client,
+    federation: &Federation,
+    wanted: &Directive,
+) -> Result<Vec<Proposal>, Failure> {
+    let proposals = client.list_stale(Kind::Proposal).await?;
     let open = proposals
         .iter()
         .filter_map(|one| from_resource::<Proposal>(one).ok())
-        .chain(sealed::readable(client, federation).await)
+        .chain(sealed::readable(client, federation).await?)
         .filter(|one| !one.done && one.coordinator_set_version == federation.coordinators.version);
     let is_same = |proposal: &Proposal| {
         let directive = drafted(proposal).and_then(|signed| parse(signed).ok());
         directive
             .is_some_and(|one| one.number == wanted.number && act(&one.order) == act(&wanted.order))
     };
-    open.filter(is_same).collect()
+    Ok(open.filter(is_same).collect())
 }
 
 /// Returns the command that withdraws the author's signature or approval of a proposal.

@@ -187,16 +187,22 @@ impl Draft {
 }
 
 /// Returns the drafts that still wait and that the author can open, as proposals.
-pub async fn readable(client: &Client, federation: &Federation) -> Vec<Proposal> {
+pub async fn readable(client: &Client, federation: &Federation) -> Result<Vec<Proposal>, Failure> {
     let mut all = Vec::new();
-    for draft in Draft::read(client).await.unwrap_or_default() {
-        if client.known_key().is_none_or(|own| draft.is_for(&own))
-            && let Ok(resource) = draft.open(client, federation).await
-        {
-            all.extend(from_resource::<Proposal>(&resource).ok().filter(|one| !one.done));
+    for draft in Draft::read(client).await? {
+        if client.known_key().is_some_and(|own| !draft.is_for(&own)) {
+            continue;
+        }
+        match draft.open(client, federation).await {
+            Ok(opened) => {
+                all.extend(Some(from_resource::<Proposal>(&opened)?).filter(|one| !one.done))
+            }
+            // The author's key does not open it. A failure of a site has a kind.
+            Err(failure) if failure.kind().is_none() => {}
+            Err(failure) => return Err(failure),
         }
     }
-    all
+    Ok(all)
 }
 
 /// Begins a draft with the author's signature in `signed`, and returns its name.
@@ -236,7 +242,7 @@ pub struct Readers {
 impl Readers {
     pub async fn read(lists: &impl Lists, federation: &Federation) -> Result<Self, Failure> {
         let registered = lists.all_typed::<PublicSealingKey>(Kind::SealingKey).await?;
-        let names = CoordinatorNames::read(lists).await;
+        let names = CoordinatorNames::read(lists).await?;
         let (mut keys, mut lacking) = (BTreeMap::new(), Vec::new());
         for (number, id) in (1..).zip(federation.coordinators.keys.iter().map(key_id)) {
             match registered.iter().find(|one| one.holder == id) {

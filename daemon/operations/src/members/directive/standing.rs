@@ -39,18 +39,20 @@ impl Standing {
         proposal: &Proposal,
         received: Received,
         user: KeyId,
-    ) -> Self {
+    ) -> Result<Self, Failure> {
         if proposal.done {
-            return Self::InForce;
+            return Ok(Self::InForce);
         }
 
-        let recorded = lists.all(Kind::Directive).await.unwrap_or_default();
+        let recorded = lists.all(Kind::Directive).await?;
         // This comes first, because it turns away from the site to be excluded.
-        let preview = signing::preview(client, received).await;
+        let mut preview = signing::preview(client, received).await;
         // Without a quorum, a directive is in force before the log contains it.
         let held = client.directive(&Directive::hash_of(&preview.signed).to_string()).await;
 
-        if held.is_ok_and(|held| held.is_some()) {
+        preview.outlook.warnings.extend(held.as_ref().err().map(crate::unread::text));
+
+        Ok(if held.is_ok_and(|held| held.is_some()) {
             Self::InForce
         } else if super::overtaken(proposal, &recorded).is_some() {
             Self::Overtaken
@@ -66,7 +68,7 @@ impl Standing {
             Self::Blocked(preview, failure)
         } else {
             Self::Open(preview)
-        }
+        })
     }
 
     /// Returns the preview, as long as the directive can still be signed.

@@ -100,25 +100,15 @@ impl Unchanged {
         Self { voters, owners, customers }
     }
 
-    /// Computes the lists from the nodes, sites and keys. Empty if these cannot be read, because
-    /// signing does not need them.
-    pub async fn read(lists: &impl Lists, impact: &Impact) -> Self {
-        let read = async {
-            let (nodes, sites, keys, customers) = tokio::try_join!(
-                lists.all_typed::<Node>(Kind::Node),
-                lists.all_typed::<Site>(Kind::Site),
-                lists.all_typed::<RegisteredKey>(Kind::Key),
-                Customers::read(lists, impact)
-            )?;
-            let (nodes, sites) = (nodes.iter().map(Arc::as_ref), sites.iter().map(Arc::as_ref));
-            Ok::<_, Failure>(Self::of(
-                impact,
-                nodes,
-                sites,
-                keys.iter().map(Arc::as_ref),
-                customers,
-            ))
-        };
-        read.await.unwrap_or_default()
+    /// Computes the lists from the nodes, sites and keys.
+    pub async fn read(lists: &impl Lists, impact: &Impact) -> Result<Self, Failure> {
+        let (nodes, sites, keys, customers) = tokio::try_join!(
+            lists.all_typed::<Node>(Kind::Node),
+            lists.all_typed::<Site>(Kind::Site),
+            lists.all_typed::<RegisteredKey>(Kind::Key),
+            Customers::read(lists, impact)
+        )?;
+        let (nodes, sites) = (nodes.iter().map(Arc::as_ref), sites.iter().map(Arc::as_ref));
+        Ok(Self::of(impact, nodes, sites, keys.iter().map(Arc::as_ref), customers))
     }
 }

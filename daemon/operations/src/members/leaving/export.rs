@@ -15,7 +15,7 @@ use super::Leaver;
 /// is replaced.
 pub(super) async fn write(client: &Client, leaver: &Leaver, out: &Path) -> Result<usize, Failure> {
     let mut resources: Vec<Resource> = Vec::new();
-    // Absences, reports of agents and sign-ins soon change, and older daemons do not know them.
+    // Absences, reports of agents and sign-ins soon change.
     let passing =
         [Kind::NodeAbsence, Kind::DatabaseCheck, Kind::DataCopy, Kind::SignIn, Kind::StoredData];
     for kind in Kind::ALL.iter().filter(|kind| !passing.contains(kind)) {

@@ -81,8 +81,7 @@ impl Preview {
                 .remedy(t!("away-long-remedy")));
         }
 
-        // An older daemon does not know this kind, and refuses the announcement with the remedy.
-        let absences = client.all_typed::<NodeAbsence>(Kind::NodeAbsence).await.unwrap_or_default();
+        let absences = client.all_typed::<NodeAbsence>(Kind::NodeAbsence).await?;
         let status = client.status().await?;
         let away =
             absences.iter().filter(|one| status.now < one.until).map(|one| one.node).collect();

@@ -44,7 +44,10 @@ pub async fn preview(client: &Client, lost: NodeId) -> Result<Preview, Failure> 
 
 /// Describes the last contact in a sentence, for those who approve the replacement.
 pub async fn describe(client: &Client, lost: NodeId) -> Option<String> {
-    let LastContact { site, heard, .. } = preview(client, lost).await.ok()?.contact?;
+    let LastContact { site, heard, .. } = match preview(client, lost).await {
+        Ok(preview) => preview.contact?,
+        Err(failure) => return Some(crate::unread::text(&failure)),
+    };
     Some(t!("node-heard", site = site.to_string(), heard = heard))
 }
 

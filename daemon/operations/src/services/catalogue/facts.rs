@@ -143,7 +143,7 @@ impl FactSources {
 
         let is_part = lists.is_part();
         Ok(Self {
-            reader: if is_part { lists.own_organisation().await } else { None },
+            reader: if is_part { lists.own_organisation().await? } else { None },
             is_part,
             organisations: lists.all_typed(Kind::Organisation).await?,
             contacts: lists.all_typed(Kind::Contact).await?,

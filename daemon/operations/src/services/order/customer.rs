@@ -8,7 +8,6 @@ use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
-use verbund_machine::ORDER_HISTORY;
 use verbund_model::catalogue::{OfferVersion, Order, OrderName, OrderState, OrderStep};
 use verbund_model::{CatalogueName, Hash, OrgName, PlanName, SiteName};
 use verbund_texts::{listed, t};
@@ -248,12 +247,8 @@ impl OrderSpec {
             return Err(Failure::new(problem).of_kind(ProblemKind::Invalid));
         }
 
-        // Before this format, the log can neither compare offers, nor change only the sites.
-        let is_recent = client.has_format(ORDER_HISTORY).await?;
         let request = match running {
-            Some(order) if is_recent && self.changes_only_consent(order, keys) => {
-                order.latest().2.clone()
-            }
+            Some(order) if self.changes_only_consent(order, keys) => order.latest().2.clone(),
             _ => {
                 let provider = running.map_or(&offered_by, |order| &order.provider);
                 Place::request(name, customer).seal(client, provider, &self.request).await?
@@ -262,7 +257,7 @@ impl OrderSpec {
 
         let (version, plan, consent) =
             (offer.version.clone(), self.plan.clone(), self.consent.clone());
-        let offer = is_recent.then_some(digest);
+        let offer = Some(digest);
         let step = match running {
             Some(_) => OrderStep::Change { version, plan, consent, request, offer },
             None => OrderStep::Place {

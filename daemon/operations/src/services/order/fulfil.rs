@@ -385,8 +385,10 @@ impl Provider<'_> {
             let sealing = Sealing::like(self.client, &own).await?;
             return Ok((bundle::open(self.client, Arc::unwrap_or_clone(own)).await?, sealing));
         }
-        let present = catalogue::offer(self.client, &order.entry, None).await.ok();
-        let is_present = present.is_some_and(|(_, present)| present.version == offer.version);
+        let is_present = match catalogue::offer(self.client, &order.entry, None).await {
+            Err(failure) if failure.kind() == Some(ProblemKind::NotFound) => false,
+            present => present?.1.version == offer.version,
+        };
         self.template(keys, is_present.then_some(offer)).await
     }
 

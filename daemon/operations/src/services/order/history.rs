@@ -3,7 +3,6 @@
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource};
-use verbund_machine::ORDER_HISTORY;
 use verbund_model::TicketName;
 use verbund_model::catalogue::{
     IncidentMessage, Order, OrderAct, OrderEvent, OrderName, OrderStep,
@@ -86,10 +85,6 @@ pub async fn write(
     {
         let problem = t!("order-message-form", most = MAX_MESSAGE, found = length);
         return Err(Failure::new(problem).of_kind(ProblemKind::Invalid));
-    }
-    if !client.has_format(ORDER_HISTORY).await? {
-        let failure = Failure::new(t!("order-message-format", format = ORDER_HISTORY));
-        return Err(failure.remedy(t!("client-format-remedy")).of_kind(ProblemKind::NotEnabled));
     }
 
     let incident = incident.map_or_else(|| new_incident(&order.name), Ok)?;

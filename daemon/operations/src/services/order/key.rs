@@ -176,7 +176,7 @@ fn entitled(
 /// Returns the work of an administrator if a holder of the reader's key has lost that right, or a
 /// user has asked for it.
 pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
-    let Some(own) = lists.own_organisation().await else { return Ok(None) };
+    let Some(own) = lists.own_organisation().await? else { return Ok(None) };
     let all = lists.all(Kind::OrganisationKey).await?;
     let Some(resource) = all.iter().find(|one| one.metadata.name == own.as_str()) else {
         return Ok(None);

@@ -64,9 +64,7 @@ impl RequestedChanges {
             futures::stream::iter(each).buffered(AT_ONCE).try_collect().await?;
         let ids: Vec<Hash> = plans.iter().map(|plan| plan.id).collect();
 
-        // Earlier releases printed only the id of each workload.
-        let is_seen = seen == self.plan_id(&ids, surplus)
-            || matches!(&plans[..], [only] if seen == only.id || seen == only.placement);
+        let is_seen = seen == self.plan_id(&ids, surplus);
         if !is_seen && !self.is_applied(client, &plans, surplus).await? {
             return Err(Failure::new(t!("plan-files-other")).remedy(t!("plan-files-other-remedy")));
         }

@@ -4,12 +4,11 @@
 use futures::{StreamExt as _, TryStreamExt as _};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_machine::format::LISTED_RELEASES;
-use verbund_machine::{RELEASES, check_lent_fields, check_lent_stage};
+use verbund_machine::{MIN_FORMAT, check_lent_fields, check_lent_stage};
 use verbund_model::Hash;
 use verbund_model::resource::Workload;
 use verbund_model::view::Kind;
-use verbund_texts::{listed, t};
+use verbund_texts::t;
 
 use super::{Applied, How, RequestedChanges};
 use crate::action::{self, Loss, SubmitError};
@@ -73,7 +72,7 @@ pub async fn preview<'a>(
     let workloads = requested.workloads().map(|one| &one.workload).collect();
     let mut notes = neighbours::warnings(client, workloads).await?;
     for described in requested.workloads() {
-        notes.extend(check_release(client, described, &how).await?);
+        check_release(client, described, &how).await?;
     }
 
     let may_start_empty = accepted.contains(&Loss::EmptyVolumes);
@@ -99,22 +98,17 @@ pub async fn preview<'a>(
     Ok(Preview { requested, how, risks, notes, hostings, plans })
 }
 
-/// Finds the reasons for which a release would stop after its first change. Returns a warning if an
-/// agent would ignore the workload's hold.
+/// Fails if a release would stop after its first change.
 async fn check_release(
     client: &Client,
     described: &Described,
     how: &How<'_>,
-) -> Result<Option<String>, Failure> {
+) -> Result<(), Failure> {
     let workload = &described.workload;
     let (name, is_held) = (&workload.name, !workload.spec.hold.is_empty());
     if how.pace.is_some_and(|pace| pace.one_by_one) {
         if is_held {
             return Err(Failure::usage(t!("rollout-own-hold", workload = name.as_str())));
-        }
-        if !client.has_format(RELEASES).await? {
-            let problem = t!("rollout-format", format = RELEASES);
-            return Err(Failure::new(problem).remedy(t!("client-format-remedy")));
         }
         rollout::check_first_step(client, &ready(client, described, &how.secrets).await?).await?;
     }
@@ -123,17 +117,7 @@ async fn check_release(
         check_stage(client, now.as_deref(), Some(workload))?;
         check_fields(client, described, how).await?;
     }
-    if how.pace.is_none() && !is_held {
-        return Ok(None);
-    }
-
-    let mut old = rollout::too_old(client, name).await?;
-    if how.pace.is_some() && !old.is_empty() {
-        return Err(rollout::needs_update(name, &old));
-    }
-    old.retain(|cluster| workload.spec.hold.contains(cluster));
-    let warning = || t!("rollout-hold-ignored", workload = name.as_str(), clusters = listed(&old));
-    Ok((!old.is_empty()).then(warning))
+    Ok(())
 }
 
 /// Fails if a sign-in would bring a workload into production or out of it. The log refuses that,
@@ -157,8 +141,7 @@ async fn check_fields(
     let ready = ready(client, described, &how.secrets).await?;
     let Some(now) = &ready.now else { return Ok(()) };
 
-    let format = if client.has_format(LISTED_RELEASES).await? { LISTED_RELEASES } else { RELEASES };
-    check_lent_fields(now, Some(&ready.workload), format)
+    check_lent_fields(now, Some(&ready.workload), MIN_FORMAT)
         .map_err(|refusal| client.refused(&t!("about-release"), &refusal))
 }
 

@@ -104,18 +104,22 @@ impl Departure {
 
 /// Restores the sites of all workloads whose drain was interrupted.
 pub async fn put_all_back(client: &Client) -> Result<(), Failure> {
-    let Ok(entries) = std::fs::read_dir(client.paths().pending()) else { return Ok(()) };
+    let folder = client.paths().pending();
+    let entries = match std::fs::read_dir(&folder).and_then(Iterator::collect::<Result<Vec<_>, _>>)
+    {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(()),
+        entries => entries.map_err(|error| unreadable(&folder, &error))?,
+    };
     let prefix = Note::prefix(client);
 
-    for entry in entries.filter_map(Result::ok) {
+    for entry in entries {
         if !entry.file_name().to_string_lossy().starts_with(&prefix) {
             continue;
         }
 
-        let text = files::read_text(&entry.path(), MAX_NOTE)?;
-        let Some(note) = text.and_then(|text| serde_json::from_str::<Note>(&text).ok()) else {
-            continue;
-        };
+        let Some(text) = files::read_text(&entry.path(), MAX_NOTE)? else { continue };
+        let note: Note =
+            serde_json::from_str(&text).map_err(|error| unreadable(&entry.path(), &error))?;
         match client.get(Kind::Workload, note.workload.as_str()).await? {
             Some(read) => {
                 let version = read.value.metadata.resource_version;
@@ -125,6 +129,11 @@ pub async fn put_all_back(client: &Client) -> Result<(), Failure> {
         }
     }
     Ok(())
+}
+
+fn unreadable(path: &std::path::Path, error: &dyn std::error::Error) -> Failure {
+    let path = path.display().to_string();
+    Failure::new(t!("file-unreadable", path = path, reason = error.to_string()))
 }
 
 /// The sites that a workload allows before and during its drain.

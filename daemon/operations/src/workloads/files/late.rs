@@ -174,11 +174,13 @@ impl LateFiles {
 }
 
 /// Describes the time to which the last failover has set back a workload's `data.snapshots`.
-/// Returns `None` if there was none, or if the log cannot be read.
+/// Returns `None` if there was none. Describes a failed read instead.
 pub async fn after_failover(client: &Client, workload: &Workload) -> Option<String> {
     let data = workload.spec.copied().filter(|data| !data.snapshots.is_empty())?;
-    let copy = super::data_copy(client, workload).await.ok()??;
-    Some(rewound(data, &copy.gap?))
+    match super::data_copy(client, workload).await {
+        Ok(copy) => Some(rewound(data, &copy?.gap?)),
+        Err(failure) => Some(crate::unread::text(&failure)),
+    }
 }
 
 fn rewound(data: &Data, gap: &FileGap) -> String {

@@ -108,7 +108,7 @@ impl Overview {
         overview.clusters.sort_by_key(|one| (one.cluster != copy.source, one.role.is_none()));
         overview.now = now();
 
-        let (former, silences) = (Former::read(client).await?, Silences::ask(client).await);
+        let (former, silences) = (Former::read(client).await?, Silences::ask(client).await?);
         let reach = |name: &ClusterName| match known.iter().find(|one| one.name == *name) {
             Some(cluster) if former.sites.contains(&cluster.site) => Reach::Gone,
             _ if silences.of_cluster(name).is_some() => Reach::Silent,

@@ -6,8 +6,6 @@ use verbund_agent_core::files::protocol::KeptFiles;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Move, from_resource};
 use verbund_machine::DryRun;
-use verbund_machine::format::SNAPSHOTS;
-use verbund_machine::limits::MIN_MOVE_LIMIT;
 use verbund_machine::planner::{ClusterReport, Reason};
 use verbund_model::resource::{
     Cluster, CopyRole, DataCopy, Lease, PlacedCopy, Placement, Presence, Replication,
@@ -18,6 +16,7 @@ use verbund_model::{ClusterName, WorkloadName};
 use super::{Impossible, Request};
 use crate::cache::lists::Lists as _;
 use crate::rules::Breach;
+use crate::unread;
 use crate::workloads::database::{self, Successor};
 use crate::workloads::files::overview::{self, Volume};
 use crate::workloads::files::{self, Arrived};
@@ -44,8 +43,8 @@ pub(super) struct Facts {
     pub kept: Vec<KeptFiles>,
     /// Why the last version is not ready in the cluster that a planned move leaves.
     pub not_ready: Option<String>,
-    /// The log format, if the time limit of a planned move depends on it. Otherwise 0.
-    pub format: u32,
+    /// The failed reads on which only warnings depend. Translated.
+    pub unread: Vec<String>,
     /// The last passes at the target of a planned move, if the workload has `data.snapshots`.
     pub passes: Vec<Volume>,
 }
@@ -80,7 +79,7 @@ impl Facts {
             volumes,
             kept,
             not_ready: None,
-            format: 0,
+            unread: Vec::new(),
             passes: Vec::new(),
         })
     }
@@ -109,17 +108,21 @@ impl Facts {
             client.end_of_move(name, request.how, to)
         );
         let plan = plan?.value;
-        self.after = after;
+        self.after = match after {
+            Err(failure) if request.how != Move::Failover => return Err(failure),
+            after => self.or_note(after.map(Some)),
+        };
         let PlacedWorkload { workload, placement } = &self.before;
         self.volumes =
             Moving::read(client, workload, placement.as_ref(), &plan.plan.placement).await;
         self.plan = Some(plan);
         if let Some(target) = self.target() {
-            // Only a warning depends on it, so it must not stop a failover.
-            self.destination = client.named(Kind::Cluster, target.as_str()).await.ok().flatten();
+            let destination = client.named(Kind::Cluster, target.as_str()).await;
+            self.destination = self.or_note(destination);
         }
         if let Some(cluster) = &self.destination {
-            self.breaches = Breach::of_cluster(client, cluster).await;
+            let breaches = Breach::of_cluster(client, cluster).await;
+            self.breaches = self.or_note(breaches);
         }
 
         // A failover must not wait for an agent. Of several copies, the others keep running.
@@ -138,19 +141,20 @@ impl Facts {
         Ok(())
     }
 
-    /// Reads how long the last pass of a planned move may take, and probably will. Only texts depend
-    /// on it, so it does not fail.
-    async fn read_passes(&mut self, client: &Client) {
-        let spec = &self.before.workload.spec;
-        let Some(data) = spec.copied().filter(|data| data.has_claims()) else { return };
+    /// Notes a failed read instead of passing it on, because it must not stop a failover.
+    fn or_note<T: Default>(&mut self, read: Result<T, Failure>) -> T {
+        read.map_err(|failure| self.unread.push(unread::text(&failure))).unwrap_or_default()
+    }
 
-        if data.snapshots.is_empty() {
-            if spec.rpo < MIN_MOVE_LIMIT {
-                self.format = client.formats().await.map_or(0, |formats| formats.switched_on);
-            }
-        } else if let Some((copy, target)) = self.copy.as_ref().zip(self.target()) {
+    /// Reads how long the last pass of a planned move will probably take. After a failure, the
+    /// preview says that this is unknown.
+    async fn read_passes(&mut self, client: &Client) {
+        let copied = self.before.workload.spec.copied();
+        if copied.is_some_and(|data| !data.snapshots.is_empty())
+            && let Some((copy, target)) = self.copy.as_ref().zip(self.target())
+        {
             let passes = overview::volumes(client, copy, target, overview::WITH_STATUS).await;
-            (self.format, self.passes) = (SNAPSHOTS, passes.unwrap_or_default());
+            self.passes = passes.unwrap_or_default();
         }
     }
 

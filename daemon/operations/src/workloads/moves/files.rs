@@ -62,7 +62,10 @@ pub(super) fn kept(request: &Request, facts: &Facts) -> Option<Risk> {
 pub(super) fn of_move(facts: &Facts) -> Vec<Effect> {
     let spec = &facts.before.workload.spec;
     let Some(data) = spec.copied().filter(|data| data.has_claims()) else { return Vec::new() };
-    let limit = Effect::LastFiles(verbund_machine::limits::move_limit(spec.rpo, facts.format));
+    let limit = Effect::LastFiles(verbund_machine::limits::move_limit(
+        spec.rpo,
+        verbund_machine::MIN_FORMAT,
+    ));
     if data.snapshots.is_empty() {
         return vec![limit];
     }

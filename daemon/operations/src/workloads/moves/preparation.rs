@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Move};
-use verbund_machine::DATA_COPIES;
 use verbund_model::resource::{
     CopyPhase, CopyRole, DatabaseCheck, FileTrouble, Lag, PlacedCopy, Replication,
 };
@@ -70,9 +69,7 @@ pub async fn preview(client: &Client, request: &Request) -> Result<Option<Prepar
     let facts = Facts::read(client, &request.workload).await?;
     let Some(preparation) = needed(request, &facts) else { return Ok(None) };
 
-    let is_possible = client.formats().await?.switched_on >= DATA_COPIES
-        && targets(client, &request.workload, request.how).await?.contains(&preparation.target);
-    if !is_possible {
+    if !targets(client, &request.workload, request.how).await?.contains(&preparation.target) {
         return Ok(None);
     }
 
@@ -132,12 +129,9 @@ impl Progress {
     ) -> Result<Option<Self>, Failure> {
         let facts = Facts::read(client, workload).await?;
         let check = match facts.replication {
-            // Daemons of earlier releases do not know this kind.
-            Some(_) => client
-                .named::<DatabaseCheck>(Kind::DatabaseCheck, workload.as_str())
-                .await
-                .ok()
-                .flatten(),
+            Some(_) => {
+                client.named::<DatabaseCheck>(Kind::DatabaseCheck, workload.as_str()).await?
+            }
             None => None,
         };
         Ok(Self::of(&facts, check.and_then(|check| check.lag), cluster))

@@ -41,7 +41,7 @@ pub async fn preview(client: &Client, site: &SiteName) -> Result<Decisions, Fail
         // The id of a key in a token is known only once it is open.
         client.author().await?;
     }
-    let organisation = client.own_organisation().await.ok_or_else(|| {
+    let organisation = client.own_organisation().await?.ok_or_else(|| {
         Failure::new(t!("deciding-no-organisation")).remedy(t!("deciding-no-organisation-remedy"))
     })?;
 

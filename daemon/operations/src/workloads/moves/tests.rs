@@ -44,7 +44,7 @@ fn facts() -> Facts {
         arrived: Default::default(),
         kept: Vec::new(),
         not_ready: None,
-        format: 0,
+        unread: Vec::new(),
         passes: Vec::new(),
     }
 }

@@ -9,7 +9,6 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_keys::secret::{SealingContext, What};
 use verbund_keys::{bundle, seal_secret};
-use verbund_machine::format::BUNDLES;
 use verbund_machine::planner::Rule;
 use verbund_machine::{check_bundled, declare_bundle};
 use verbund_model::resource::{
@@ -19,7 +18,6 @@ use verbund_model::view::Kind;
 use verbund_model::{Command, SecretName, SiteName};
 use verbund_texts::{listed, t};
 
-use super::format;
 use crate::cache::lists::Lists as _;
 use crate::documents::document::manifests;
 use crate::workloads::bundle::pack;
@@ -68,18 +66,13 @@ impl Sealing {
         if !seals {
             return plain.map(|()| false).map_err(Failure::new);
         }
-        if !client.has_format(BUNDLES).await? {
-            let cause = if plain.is_ok() { "--seal".to_owned() } else { t!("bundle-for-size") };
-            format::require(client, workload, &cause, BUNDLES).await?;
-        }
         Ok(true)
     }
 
     async fn is_need_to_know(&self, client: &Client) -> Result<bool, Failure> {
         let read = || async {
             let policy = client.named::<Policy>(Kind::Policy, Policy::FEDERATION).await?;
-            let is_set = policy.is_some_and(|policy| policy.access() == Access::NeedToKnow);
-            Ok(is_set && client.has_format(BUNDLES).await?)
+            Ok(policy.is_some_and(|policy| policy.access() == Access::NeedToKnow))
         };
         self.is_need_to_know.get_or_try_init(read).await.copied()
     }

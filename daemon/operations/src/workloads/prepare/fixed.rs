@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_keys::SecretValues;
-use verbund_machine::format::SUITES;
 use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{SecretName, WorkloadName};
@@ -107,10 +106,6 @@ impl Cleanup<'_> {
         client: &Client,
         workload: &WorkloadName,
     ) -> Result<(), Failure> {
-        if !client.has_format(SUITES).await? {
-            return Ok(());
-        }
-
         let all = stored(client, workload, &["revision"]).await?;
         let has_parts = self.named.iter().any(|name| is_part(name));
         let is_missing =
@@ -150,7 +145,7 @@ pub(super) fn check_unique(workload: &WorkloadName, secrets: &[String]) -> Resul
     })
 }
 
-/// Fails if a document from `verbund get` names a part that a later release has replaced, or has
+/// Fails if a document from `verbund get` names a part that a later `apply` has replaced, or has
 /// Secrets of its own beside parts, which would hide them.
 pub(super) fn check_named(
     workload: &Workload,

@@ -37,7 +37,7 @@ impl Keys<'_> {
 
         let answers = data::everywhere(client, workload).await;
         let found = answers.as_deref().unwrap_or_default();
-        let reported = kept::rows_of(client, workload).await;
+        let reported = kept::rows_of(client, workload).await?;
         let reported = reported.iter().filter(|row| {
             let answered =
                 found.iter().any(|one| one.cluster == row.cluster && one.failed.is_none());

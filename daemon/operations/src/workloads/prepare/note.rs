@@ -21,6 +21,7 @@ pub(super) struct Note {
     revision: u64,
     /// The digest of the ciphertext, because a deleted secret begins with revision 1 again. `None`
     /// in notes of earlier releases.
+    // STORED: note_without_a_ciphertext_is_read
     ciphertext: Option<Hash>,
     key: Hash,
     digest: Hash,
@@ -73,4 +74,19 @@ fn digest(key: &Hash, values: &SecretValues) -> Hash {
         digest.update(part);
     }
     Hash(digest.finalize().into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn note_without_a_ciphertext_is_read() {
+        let (key, values) = (Hash([1; 32]), SecretValues::default());
+        let file =
+            serde_json::json!({ "revision": 3, "key": key, "digest": digest(&key, &values) });
+        let note: Note = serde_json::from_value(file).unwrap();
+
+        assert!(note.ciphertext.is_none() && note.is_of(&values));
+    }
 }

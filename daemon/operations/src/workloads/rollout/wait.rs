@@ -13,7 +13,7 @@ use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{listed, t};
 
-use super::{Heard, active, ask, is_lost, needs_update};
+use super::{Heard, active, ask, is_lost};
 use crate::workloads::silence::Silences;
 use crate::workloads::{placing, secret};
 
@@ -118,7 +118,7 @@ impl<'a> Waiter<'a> {
         let (client, name) = (self.client, self.name);
         let Some((workload, wanted)) = self.read(version).await? else { return Ok(Outlook::Waits) };
         let placement = placing::placement(client, name).await?;
-        let silences = Silences::ask(client).await;
+        let silences = Silences::ask(client).await?;
 
         let (mut copies, mut asking) = (Vec::new(), Vec::new());
         for copy in active(placement.as_ref()) {
@@ -132,7 +132,7 @@ impl<'a> Waiter<'a> {
 
         let mut steps = Vec::new();
         for (copy, heard) in copies.into_iter().zip(futures::future::try_join_all(asking).await?) {
-            let step = self.step(copy, heard, wanted)?;
+            let step = self.step(copy, heard, wanted);
             self.note(&copy.cluster, step.clone());
             steps.push((&copy.cluster, step));
         }
@@ -163,17 +163,14 @@ impl<'a> Waiter<'a> {
         Ok(Some((workload, wanted)))
     }
 
-    fn step(&self, copy: &PlacedCopy, heard: Heard, wanted: u64) -> Result<Step, Failure> {
+    fn step(&self, copy: &PlacedCopy, heard: Heard, wanted: u64) -> Step {
         let phase = match heard {
-            Heard::TooOld => {
-                return Err(needs_update(self.name, std::slice::from_ref(&copy.cluster)));
-            }
-            Heard::Nothing(reason) => return Ok(Step::Waits { reason }),
+            Heard::Nothing(reason) => return Step::Waits { reason },
             Heard::Progress(one) if one.version >= wanted && one.epoch == copy.epoch => one.phase,
             Heard::Progress(_) => CopyPhase::Pending,
         };
 
-        Ok(match phase {
+        match phase {
             CopyPhase::Pending => Step::Waits { reason: t!("rollout-unchecked") },
             CopyPhase::Starting { reason } => Step::Waits { reason },
             CopyPhase::Failed { reason } => Step::Failed { reason },
@@ -182,7 +179,7 @@ impl<'a> Waiter<'a> {
                 Step::Waits { reason: t!("rollout-unreported") }
             }
             CopyPhase::Ready => Step::Ready { after: self.began.elapsed() },
-        })
+        }
     }
 
     fn outlook(

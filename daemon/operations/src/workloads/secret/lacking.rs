@@ -12,6 +12,7 @@ use verbund_texts::{listed, t};
 
 use super::outline::{Needs, SecretOutline, Source};
 use crate::cache::lists::Lists;
+use crate::unread;
 use crate::workloads::why::failed;
 
 /// Returns the sites that cannot open a secret, if the workload lacks a copy and nothing else keeps
@@ -41,18 +42,18 @@ pub fn summary(report: &Report) -> Option<String> {
         .then(|| t!("lacking-summary", sites = listed(sites), secrets = listed(closed.keys())))
 }
 
-/// Describes each lacking secret with the command that seals it. Returns only the summary if the
-/// secrets cannot be read.
+/// Describes each lacking secret with the command that seals it. Returns the summary and the reason
+/// if the secrets cannot be read.
 pub async fn advice(lists: &impl Lists, report: &Report) -> Vec<String> {
     let Some(summary) = summary(report) else { return Vec::new() };
-    each(lists, report).await.unwrap_or_else(|_| vec![summary])
+    each(lists, report).await.unwrap_or_else(|failure| vec![summary, unread::text(&failure)])
 }
 
-/// Like [`advice`], and asks a site for the report. Empty if it does not answer.
+/// Like [`advice`], and asks a site for the report. Prints a failed read.
 pub async fn of_workload(client: &Client, workload: &WorkloadName) -> Vec<String> {
-    match client.why(workload).await {
-        Ok(report) => advice(client, &report.value).await,
-        Err(_) => Vec::new(),
+    match unread::or_warn(client.why(workload).await.map(Some)) {
+        Some(report) => advice(client, &report.value).await,
+        None => Vec::new(),
     }
 }
 

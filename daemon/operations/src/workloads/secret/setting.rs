@@ -114,7 +114,7 @@ pub async fn preview(
         }
         _ => manifests::as_named(&workload, &request.name, read()?)?,
     };
-    manifests::check_hosts(client, &workload, &request.name, &values).await?;
+    manifests::check_hosts(&workload, &request.name, &values)?;
     if let (Values::Same, Some((_, old))) = (request.values, &old)
         && values.keys() != old.sealed.keys
     {

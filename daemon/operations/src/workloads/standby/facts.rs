@@ -125,11 +125,9 @@ impl Facts {
         if workloads.iter().any(Outline::has_database) {
             facts.replications =
                 by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
-            // Daemons of earlier releases do not know this kind.
-            let checks =
+            facts.checks =
                 by_key(lists, Kind::DatabaseCheck, |one: &DatabaseCheck| one.workload.clone())
-                    .await;
-            facts.checks = checks.unwrap_or_default();
+                    .await?;
         }
 
         let copied: Vec<(&WorkloadName, &Data)> =

@@ -10,7 +10,8 @@ use verbund_texts::t;
 use crate::workloads::why;
 
 /// Returns a warning for each workload that could not start on its standby, for example because it
-/// has grown. Each check costs a plan, so it checks only the first workloads.
+/// has grown. Each check costs a plan, so it checks only the first workloads. Also describes the
+/// first failed read.
 pub async fn unfit_standbys(
     client: &Client,
     workloads: impl IntoIterator<Item = WorkloadName>,
@@ -18,7 +19,9 @@ pub async fn unfit_standbys(
     const CHECKED: usize = 20;
     let workloads: Vec<WorkloadName> = workloads.into_iter().take(CHECKED).collect();
     let reports = futures::future::join_all(workloads.iter().map(|one| client.why(one))).await;
-    reports.iter().flatten().filter_map(|report| unfit_standby(&report.value)).collect()
+    let unfit = reports.iter().flatten().filter_map(|report| unfit_standby(&report.value));
+    let failure = reports.iter().find_map(|report| report.as_ref().err());
+    unfit.chain(failure.map(crate::unread::text)).collect()
 }
 
 fn unfit_standby(report: &Report) -> Option<String> {

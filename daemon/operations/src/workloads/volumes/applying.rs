@@ -8,7 +8,7 @@ use verbund_model::{ClusterName, Hash};
 
 use super::existing::{Existing, Unchecked};
 use super::kept::Kept;
-use super::leaving::{self, Leaving};
+use super::leaving::Leaving;
 use super::moving::{MissingVolumes, Moving, last_running};
 use super::staying;
 use crate::documents::document::Described;
@@ -72,7 +72,7 @@ impl Applying {
             Some(now) if now == workload => Self::default(),
             Some(now) => {
                 let moving = Moving::read(client, workload, before, after).await;
-                Self::of_manifests(client, now, workload, before).await.with(moving)
+                Self::of_manifests(now, workload, before).with(moving)
             }
         }
     }
@@ -98,7 +98,7 @@ impl Applying {
             return Ok(Self::default());
         };
         let before = placing::placement(client, &workload.name).await?;
-        let applying = Self::of_manifests(client, now, workload, before.as_ref()).await;
+        let applying = Self::of_manifests(now, workload, before.as_ref());
         if may_start_empty || before.is_none() {
             return Ok(applying);
         }
@@ -118,20 +118,12 @@ impl Applying {
         Ok(Self { plan: Some(dry.hash), ..applying.with(moving) })
     }
 
-    async fn of_manifests(
-        client: &Client,
-        now: &Workload,
-        next: &Workload,
-        before: Option<&Placement>,
-    ) -> Self {
+    fn of_manifests(now: &Workload, next: &Workload, before: Option<&Placement>) -> Self {
         let copies = before.iter().flat_map(|placement| &placement.copies);
         let clusters: Vec<ClusterName> = copies.map(|copy| copy.cluster.clone()).collect();
         let leaving = Leaving::between(now, next, &clusters);
 
-        let mut notes: Vec<String> = leaving.iter().map(|one| one.text(&now.name)).collect();
-        if !leaving.is_empty() {
-            notes.extend(leaving::old_agents(client, &now.name, &clusters).await);
-        }
+        let notes = leaving.iter().map(|one| one.text(&now.name)).collect();
         Self { leaving, notes, ..Self::default() }
     }
 

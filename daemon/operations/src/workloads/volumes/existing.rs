@@ -31,8 +31,7 @@ pub enum Unchecked {
         /// Translated.
         reason: String,
     },
-    /// The agent lists these claims, but not how they are used. It is of an earlier release, or
-    /// its copy is held or paused.
+    /// The agent lists these claims, but not how they are used. Its copy is held or paused.
     NoUsage { cluster: ClusterName, claims: Vec<String> },
 }
 
@@ -74,7 +73,7 @@ impl Existing {
                     existing.add_answer(workload, cluster, found.iter().flat_map(claims_in));
                 }
                 Err(reason) => {
-                    for claim in logged(client, name, cluster).await {
+                    for claim in logged(client, name, cluster, &mut existing.unchecked).await {
                         existing.add(&claim.name, claim.usage);
                     }
                     existing
@@ -136,6 +135,7 @@ pub(super) async fn ask(
     answer.unwrap_or_else(|_| Err(t!("volumes-no-answer", seconds = PATIENCE.as_secs())))
 }
 
+/// Returns false if that cannot be read. The agent is then asked.
 async fn is_lost(client: &Client, cluster: &ClusterName) -> bool {
     let Ok(Some(cluster)) = client.named::<Cluster>(Kind::Cluster, cluster.as_str()).await else {
         return false;
@@ -148,15 +148,19 @@ pub(super) fn claims_in(data: &WorkloadData) -> impl Iterator<Item = &DataObject
     data.objects.iter().filter(|object| object.kind == claims::KIND)
 }
 
-/// Returns the claims that a cluster has last reported to the log. Returns none if the log format
-/// or the agent is too old for that, so an empty result proves nothing.
+/// Returns the claims that a cluster has last reported to the log. A failed read is added to
+/// `unchecked`, because it must not stop a failover.
 pub(super) async fn logged(
     client: &Client,
     workload: &WorkloadName,
     cluster: &ClusterName,
+    unchecked: &mut Vec<Unchecked>,
 ) -> Vec<StoredObject> {
     let name = format!("{workload}.{cluster}");
-    let row = client.named::<StoredData>(Kind::StoredData, &name).await.ok().flatten();
+    let row = client.named::<StoredData>(Kind::StoredData, &name).await.unwrap_or_else(|failure| {
+        unchecked.push(Unchecked::NotAsked { reason: failure.problem().to_owned() });
+        None
+    });
     let objects = row.iter().flat_map(|row| &row.objects);
     objects.filter(|object| object.kind == claims::KIND).cloned().collect()
 }
@@ -194,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn unlisted_claims_of_an_old_agent_are_unchecked() {
+    fn unlisted_claims_without_usage_are_unchecked() {
         let found = answered(&[("files", Value::Null), ("other", Value::Null)]);
         let claims = vec!["other".to_owned()];
         assert_eq!(found.unchecked, [Unchecked::NoUsage { cluster: name("nord-1"), claims }]);

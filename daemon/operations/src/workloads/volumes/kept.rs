@@ -46,7 +46,7 @@ impl Kept {
             let (epoch, mut claims): (u64, Vec<String>) = if let Some(failed) = copy.failed {
                 let reason = failed.detail;
                 kept.unchecked.push(Unchecked::NoAnswer { cluster: cluster.clone(), reason });
-                let logged = logged(client, &workload.name, &cluster).await;
+                let logged = logged(client, &workload.name, &cluster, &mut kept.unchecked).await;
                 (u64::MAX, logged.into_iter().map(|claim| claim.name).collect())
             } else {
                 let mut found = copy.found.iter().flatten();

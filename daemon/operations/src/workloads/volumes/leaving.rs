@@ -4,12 +4,10 @@
 use serde_json::Value;
 use verbund_agent_core::deletion::may_own_data;
 use verbund_agent_core::{claims, manifest};
-use verbund_client::Client;
 use verbund_model::resource::Workload;
 use verbund_model::{ClusterName, Document, WorkloadName};
 use verbund_texts::{listed, t};
 
-use super::existing;
 use crate::documents::document::manifests::is_for;
 use crate::workloads::kept::delete_command;
 
@@ -57,25 +55,6 @@ impl Leaving {
         };
         format!("{leaves} {}", t!("volumes-leaves-kept", command = command))
     }
-}
-
-/// Returns a warning if one of these clusters seems to have an agent of an earlier release, which
-/// keeps only what its daemon has protected.
-pub(super) async fn old_agents(
-    client: &Client,
-    workload: &WorkloadName,
-    clusters: &[ClusterName],
-) -> Option<String> {
-    let mut old = Vec::new();
-    for cluster in clusters {
-        let Ok(Some(data)) = existing::ask(client, workload, cluster).await else { continue };
-        old.extend(
-            existing::claims_in(&data).any(|claim| claim.usage.is_none()).then_some(cluster),
-        );
-    }
-
-    (!old.is_empty())
-        .then(|| t!("volumes-leaves-old", workload = workload.as_str(), clusters = listed(old)))
 }
 
 fn objects(workload: &Workload) -> Vec<Value> {

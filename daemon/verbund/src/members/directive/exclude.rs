@@ -68,7 +68,10 @@ pub async fn exclude(app: &App, member: Member, options: Exclude) -> Result<Exit
     let delivery = exclusion::delivery(client, &federation, signer, sharing).await?;
     explain(&delivery, signer);
     if delivery.audience().is_some()
-        && let Some(proposal) = proposed::same(client, &federation, directive).await.first()
+        && let Some(proposal) = verbund_operations::unread::or_warn(
+            proposed::same(client, &federation, directive).await,
+        )
+        .first()
     {
         let command = format!("verbund approve {}", proposal.hash.short());
         warn(&t!("directive-waits-already", command = command));

@@ -26,7 +26,11 @@ pub async fn approve(
 ) -> Result<Exit, Failure> {
     let draft = drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?;
     let received = Received::new(draft.clone(), client, &app.context()?.0)?;
-    say(&directives::directive(received.directive(), draft, &CoordinatorNames::read(client).await));
+    say(&directives::directive(
+        received.directive(),
+        draft,
+        &CoordinatorNames::read(client).await?,
+    ));
     let what = directive::act(&received.directive().order);
     if proposal.done {
         return app

@@ -128,7 +128,9 @@ impl Submitted {
             .iter()
             .for_each(|line| say(line));
         let unchanged = match impact {
-            Some(impact) => Unchanged::read(client, impact).await,
+            Some(impact) => {
+                verbund_operations::unread::or_warn(Unchanged::read(client, impact).await)
+            }
             None => Unchanged::default(),
         };
         for owner in unchanged.owners.keys() {

@@ -81,7 +81,7 @@ impl Provider<'_> {
         let Some(placement) = placing::placement(client, name).await? else {
             return Ok(Some(t!("copy-none")));
         };
-        let silences = Silences::ask(client).await;
+        let silences = Silences::ask(client).await?;
         let is_ready = |copy: &PlacedCopy| {
             copy.phase == CopyPhase::Ready && silences.of_cluster(&copy.cluster).is_none()
         };
@@ -140,7 +140,7 @@ impl Provider<'_> {
         };
         let workload: Workload = from_resource(&read.value)?;
         if !workload.deleting && workload.organisation == *owner {
-            if let Err(unsafe_yet) = data::older::check_outlives_deletion(self.client, name).await {
+            if let Err(unsafe_yet) = data::check_outlives_deletion(self.client).await {
                 return Ok(Some(unsafe_yet.problem().to_owned()));
             }
             let about = t!("about-delete", what = format!("workloads/{name}"));

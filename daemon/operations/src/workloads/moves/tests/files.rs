@@ -78,7 +78,7 @@ fn kept_files_return_only_on_request() {
 
     let plain = preview(false, 6);
     assert_eq!(plain.risks, [Risk::KeptFilesStay { cluster: name("sued-1"), count: 6 }]);
-    assert!(plain.effects.contains(&Effect::LastFiles(60)));
+    assert!(plain.effects.contains(&Effect::LastFiles(120)));
     assert!(matches!(command(&plain), Command::Failback { .. }));
 
     let asked = preview(true, 6);
@@ -190,7 +190,7 @@ fn move_shows_its_outage_and_its_limit() {
             let status = Status { claim: claim.to_owned(), took, ..Status::default() };
             Volume { status, kept_files: None }
         };
-        (facts.format, facts.passes) = (8, passes.iter().map(volume).collect());
+        facts.passes = passes.iter().map(volume).collect();
         Preview::of(request(Move::Relocate), facts).effects
     };
 
