@@ -11,6 +11,7 @@ use verbund_model::{Accepted, Command, Hash, KeyId, NodeId, Outcome, Refusal};
 
 use crate::support::build::{ALL_ROLES, Ca, Founders, Statements, at, entry, name, proofs, signed};
 use crate::support::keys::{Keyring, Signer, TestVerifier};
+use crate::support::recorder::{record, recorded_format};
 
 pub struct Federation {
     pub state: State,
@@ -96,11 +97,9 @@ impl Federation {
         if self.state.entries() > 0 {
             self.index += 1;
         }
-        self.state.apply(
-            at(self.index),
-            LogEntry::Membership { membership: &membership, basis },
-            &self.verifier,
-        );
+        let (before, entry) =
+            (self.state.clone(), LogEntry::Membership { membership: &membership, basis });
+        record(&before, &self.state.apply(at(self.index), entry, &self.verifier).record);
     }
 
     /// Moves the clock to a later time. All sessions have ended by then.
@@ -182,6 +181,7 @@ impl Federation {
         self.clock += 10;
         let before = self.state.clone();
         let applied = self.state.apply(at(self.index), LogEntry::Command(bytes), &self.verifier);
+        record(&before, &applied.record);
         if matches!(applied.outcome, Some(Outcome::Refused(_))) {
             assert!(applied.events.is_empty());
         }
@@ -215,7 +215,7 @@ impl Federation {
 
     /// Two coordinators switch on all formats up to this one.
     pub fn switch_on(&mut self, last: u32) {
-        for format in self.state.format() + 1..=last {
+        for format in self.state.format() + 1..=last.min(recorded_format().unwrap_or(last)) {
             let propose = Command::Propose { action: Action::SwitchOn { format } };
             let Accepted::Waiting { subject, .. } = self.act(&self.coordinator(0), propose) else {
                 panic!()

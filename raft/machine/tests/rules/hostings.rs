@@ -1,7 +1,6 @@
 //! A site decides whose workloads it runs, how much they reserve, and which ones stop.
 
 use serde_json::{Value, json};
-use verbund_machine::format::HOSTING;
 use verbund_machine::{HostingEffect, State};
 use verbund_model::resource::{
     CopyRole, DistanceClass, FailoverAuthority, FenceLevel, Hosting, Mode, Standby, Usage,
@@ -58,7 +57,7 @@ fn at_home(mut spec: WorkloadSpec) -> WorkloadSpec {
 /// Returns a scenario in which the workload `w` runs at [`HOME`].
 fn running(wanted: WorkloadSpec) -> Scenario {
     let mut scenario = Scenario::new();
-    scenario.federation.switch_on(HOSTING);
+    scenario.federation.switch_on(8);
     scenario.federation.act(&scenario.ada(), apply("w", at_home(wanted.clone())));
     scenario.federation.act(&scenario.ada(), apply("w", wanted));
     scenario
@@ -98,11 +97,11 @@ fn foreseen(scenario: &Scenario, site: &str, spec: Value) -> Vec<(HostingEffect,
 fn hosting_needs_format_8_and_the_operator_of_its_site() {
     let mut scenario = Scenario::new();
     let (operator, command) = (scenario.chefs[1].clone(), written("site-b", json!({})));
-    scenario.federation.switch_on(HOSTING - 1);
+    scenario.federation.switch_on(7);
     let early = scenario.refused_everywhere(&operator, command.clone());
     assert!(matches!(early, Refusal::Malformed { .. }), "{early}");
 
-    scenario.federation.switch_on(HOSTING);
+    scenario.federation.switch_on(8);
     scenario.federation.act(&operator, command);
     let deletion = Command::Delete { kind: Kind::Hosting, name: "site-b".to_owned() };
     for other in [scenario.ada(), scenario.federation.coordinator(0)] {

@@ -50,6 +50,7 @@ mod random_placements;
 mod reasons;
 mod recoveries;
 mod refusals;
+mod released;
 mod repairs;
 mod reviews;
 mod rotation;

@@ -1,6 +1,5 @@
 //! The state records each time in which no copy of a workload was ready (architecture/outages.md).
 
-use verbund_machine::OUTAGES;
 use verbund_machine::limits::{KEPT_OUTAGES, MAX_OUTAGE_STEPS};
 use verbund_model::resource::{
     CopyPhase, CopyReport, DistanceClass, FailoverAuthority, FenceLevel, KeyOwner, LeaseLoss,
@@ -32,7 +31,7 @@ fn running(format: u32, mode: Mode, failover: FailoverAuthority) -> Scene {
 }
 
 fn guarded() -> Scene {
-    running(OUTAGES, GUARD, FailoverAuthority::Automatic)
+    running(8, GUARD, FailoverAuthority::Automatic)
 }
 
 fn ready_for_long(mut scene: Scene) -> Scene {
@@ -142,7 +141,7 @@ fn verdict_without_a_last_contact_leaves_the_beginning_open() {
 
 #[test]
 fn decision_names_its_author() {
-    let mut scene = running(OUTAGES, GUARD, FailoverAuthority::Ask);
+    let mut scene = running(8, GUARD, FailoverAuthority::Ask);
     scene.lose_primary_for_good();
 
     scene.as_owner(Command::Failover { workload: name("w"), to: None, accept_loss: false });
@@ -226,7 +225,7 @@ fn outage_never_begins_before_its_copy() {
 
 #[test]
 fn workload_with_another_ready_copy_has_no_outage() {
-    let mut scene = running(OUTAGES, Mode::Parallel { copies: 2 }, FailoverAuthority::Automatic);
+    let mut scene = running(8, Mode::Parallel { copies: 2 }, FailoverAuthority::Automatic);
 
     scene.lose(&scene.primary.clone());
 
@@ -381,7 +380,7 @@ fn outages_are_deleted_with_their_workload() {
 
 #[test]
 fn earlier_format_records_nothing_and_refuses_the_new_fields() {
-    let mut scene = running(OUTAGES - 1, GUARD, FailoverAuthority::Ask);
+    let mut scene = running(7, GUARD, FailoverAuthority::Ask);
     let (home, node) = (scene.primary.clone(), scene.scenario.node(0));
 
     let verdict = scene.verdict_with(&ended(&home, 1), 1);
@@ -390,7 +389,7 @@ fn earlier_format_records_nothing_and_refuses_the_new_fields() {
     assert!(scene.outages().is_empty());
 
     // The beginning of an outage from before the switch is not known.
-    scene.scenario.federation.switch_on(OUTAGES);
+    scene.scenario.federation.switch_on(8);
     scene.as_owner(Command::Failover { workload: name("w"), to: None, accept_loss: false });
     assert!(scene.outages().iter().all(|outage| !outage.is_begin_known));
 }

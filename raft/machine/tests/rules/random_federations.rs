@@ -18,8 +18,8 @@ use crate::support::build::{Ca, Founders, at};
 use crate::support::keys::{Keyring, Signer, TestVerifier};
 use verbund_identity::{Directive, Genesis, Precondition};
 use verbund_machine::{
-    Alarm, Applied, Entry, FORMAT, LogEntry, LogId, Membership, Object, State, VoterWarning,
-    voter_plan,
+    Alarm, Applied, Entry, FORMAT, LogEntry, LogId, MIN_FORMAT, Membership, Object, State,
+    VoterWarning, voter_plan,
 };
 use verbund_model::resource::{Action, KeyOwner, Site, Standing};
 use verbund_model::view::{Change, Kind};
@@ -50,6 +50,12 @@ fn replicas_agree_in_format_5() {
 
 #[test]
 #[ignore = "models: make test-models"]
+fn replicas_agree_in_later_released_formats() {
+    (runs::FIRST_RECORDED_FORMAT..=MIN_FORMAT).for_each(run);
+}
+
+#[test]
+#[ignore = "models: make test-models"]
 fn replicas_agree_in_the_latest_format() {
     run(FORMAT);
 }
@@ -57,7 +63,7 @@ fn replicas_agree_in_the_latest_format() {
 fn run(format: u32) {
     // A further session then ends the oldest, so too many of them are rare.
     let mut least = LEAST;
-    least[2].1 -= usize::from(format >= verbund_machine::RELEASES);
+    least[2].1 -= usize::from(format >= 7);
 
     runs::run("random_federations", format, CASES, &least, |run, counts| {
         World::new(run).run(run.cases, counts)
@@ -250,7 +256,9 @@ impl World {
 
     /// Applies an entry to all replicas. All must return the same answer.
     fn apply(&mut self, at: LogId, entry: LogEntry<'_>) -> Applied {
+        let before = self.state.clone();
         let applied = self.state.apply(at, entry, &self.verifier);
+        crate::support::recorder::record(&before, &applied.record);
         for replica in &mut self.replicas {
             assert_eq!(replica.apply(at, entry, &self.verifier), applied);
         }

@@ -18,7 +18,7 @@ use self::generator::Generator;
 use crate::runs::{self, Counts, Least, Run};
 use crate::scenario::{Scenario, restored};
 use crate::support::build::{at, entry, signed};
-use verbund_machine::{FORMAT, LogEntry, State};
+use verbund_machine::{FORMAT, LogEntry, MIN_FORMAT, State};
 
 const CASES: u64 = 100_000;
 const LEAST: [Least; 3] = [("accepted", 38, 1_000), ("refused", 9, 100), ("healing", 1, 100)];
@@ -35,6 +35,12 @@ fn replicas_agree_in_format_1() {
 #[ignore = "models: make test-models"]
 fn replicas_agree_in_format_5() {
     run(5);
+}
+
+#[test]
+#[ignore = "models: make test-models"]
+fn replicas_agree_in_later_released_formats() {
+    (runs::FIRST_RECORDED_FORMAT..=MIN_FORMAT).for_each(run);
 }
 
 #[test]

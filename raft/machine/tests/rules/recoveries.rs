@@ -70,6 +70,7 @@ fn found(scenario: &mut Scenario, signed: &SignedDirective, members: &Membership
     let entry = LogEntry::Founding { membership: members, directive: signed };
     let mut other = restored(&scenario.federation.state);
     let applied = scenario.federation.state.apply(at, entry, &scenario.federation.verifier);
+    crate::support::recorder::record(&other, &applied.record);
     assert_eq!(
         other.apply(at, entry, &scenario.federation.verifier),
         applied,

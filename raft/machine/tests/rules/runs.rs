@@ -5,20 +5,22 @@
 //! another head. An independent implementation of the rules confirmed every outcome behind the
 //! heads of format 1.
 //!
+//! A generator must draw the numbers for new commands only in the format that introduces them.
 //! Another generator or another encoding of certificates also leads to other heads. Change it
 //! alone, and store its heads with `VERBUND_BLESS=1` while `src` is unchanged.
 
 use std::collections::BTreeMap;
 
-use verbund_machine::State;
+use verbund_machine::{MIN_FORMAT, State};
 use verbund_model::{Command, Outcome};
 
 use crate::golden::{golden, head};
 
 const SEED: u64 = 20_261_122;
 const CASES_PER_FEDERATION: u64 = 2_000;
-/// Answers in later formats may still change, so their heads are not stored.
-const LAST_FIXED_FORMAT: u32 = 5;
+/// From this format on, each released format has heads of its own, and [recorded
+/// entries](crate::released).
+pub const FIRST_RECORDED_FORMAT: u32 = 6;
 
 /// One of the random federations.
 pub struct Run {
@@ -63,14 +65,12 @@ pub fn run(
         let cases = CASES_PER_FEDERATION.min(total - number * CASES_PER_FEDERATION);
         heads.push(head(&federation(&Run { seed, number, format, cases }, &mut counts)));
     }
-    counts
-        .0
-        .iter()
-        .for_each(|((group, name), count)| println!("format {format}: {group} {count:>7}  {name}"));
+    counts.print(format);
     if total >= cases {
         counts.check(least, share);
     }
-    if format <= LAST_FIXED_FORMAT && (seed, total) == (SEED, cases) {
+    // Answers in later formats may still change.
+    if format <= MIN_FORMAT && (seed, total) == (SEED, cases) {
         golden(&format!("{}-{format}.hex", test.replace('_', "-")), &heads);
     }
 }
@@ -87,6 +87,12 @@ impl Counts {
                 self.add("accepted", command.as_object().unwrap().keys().next().unwrap());
             }
             Outcome::Refused(refusal) => self.add("refused", refusal.name()),
+        }
+    }
+
+    pub fn print(&self, format: u32) {
+        for ((group, name), count) in &self.0 {
+            println!("format {format}: {group} {count:>7}  {name}");
         }
     }
 

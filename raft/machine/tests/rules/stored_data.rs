@@ -1,7 +1,6 @@
 //! The data that agents report: who may report it, how long it stays, and its effect on plans and
 //! secrets.
 
-use verbund_machine::STORED_DATA;
 use verbund_machine::limits::MAX_STORED_OBJECTS;
 use verbund_model::resource::{
     CopyRole, FailoverAuthority, FenceLevel, LicenceVeto, Mode, StoredData, StoredObject,
@@ -53,7 +52,7 @@ struct Scene {
 impl Scene {
     /// Starts the workload `w` at [`HOME`].
     fn new(mode: Mode) -> Self {
-        Self::in_format(mode, STORED_DATA)
+        Self::in_format(mode, 8)
     }
 
     fn in_format(mode: Mode, format: u32) -> Self {
@@ -166,13 +165,13 @@ impl Scene {
 
 #[test]
 fn report_needs_its_format() {
-    let mut scene = Scene::in_format(PARALLEL, STORED_DATA - 1);
+    let mut scene = Scene::in_format(PARALLEL, 7);
     let (agent, objects) = (scene.scenario.agent(HOME), [claim("data", Usage::Local)]);
 
     let outcome = scene.scenario.federation.try_to(&agent, report(HOME, "w", &objects));
     assert!(format!("{outcome:?}").contains("Malformed"), "{outcome:?}");
 
-    scene.scenario.federation.switch_on(STORED_DATA);
+    scene.scenario.federation.switch_on(8);
     scene.report(HOME, &objects);
     assert_eq!(scene.row(HOME).unwrap().objects, objects);
 }
@@ -384,8 +383,8 @@ fn deleted_workload_returns_to_its_kept_data() {
 
 #[test]
 fn workload_that_waited_for_a_place_returns_to_its_kept_data() {
-    let mut scene = Scene::in_format(EXCLUSIVE, STORED_DATA - 1);
-    scene.scenario.federation.switch_on(STORED_DATA);
+    let mut scene = Scene::in_format(EXCLUSIVE, 7);
+    scene.scenario.federation.switch_on(8);
     scene.delete();
     scene.report(HOME, &[claim("data", Usage::Kept)]);
 

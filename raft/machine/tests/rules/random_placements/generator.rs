@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use verbund_identity::{Directive, sha256};
-use verbund_machine::format::HOSTING;
-use verbund_machine::{Held, STORED_DATA, State};
+use verbund_machine::{Held, State};
 use verbund_model::instant::civil;
 use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
@@ -410,10 +409,10 @@ impl Generator {
         let node = scenario.node(self.random.below(3));
 
         // Earlier formats draw no number here, because their heads are stored.
-        if state.format() >= STORED_DATA && self.random.chance(4) {
+        if state.format() >= 8 && self.random.chance(4) {
             return self.report_stored(state);
         }
-        if state.format() >= HOSTING && self.random.chance(2) {
+        if state.format() >= 8 && self.random.chance(2) {
             return Some(self.hosting(scenario));
         }
 
@@ -932,8 +931,7 @@ impl Generator {
                 _ => CopyPhase::Ready,
             };
             let since = state.time().saturating_sub(copy.epoch * 1_000);
-            let is_stop =
-                state.format() >= verbund_machine::OUTAGES && state.time().is_multiple_of(30);
+            let is_stop = state.format() >= 8 && state.time().is_multiple_of(30);
             let lease_loss = is_stop.then_some(LeaseLoss { since, is_observed: number > 1 });
             copies.push(CopyReport { workload, epoch: self.epoch(copy.epoch), phase, lease_loss });
         }

@@ -1,8 +1,8 @@
 //! A job changes only listed fields, moves nothing, and cannot get rid of a customer.
 
 use serde_json::{Value, json};
+use verbund_model::Command;
 use verbund_model::resource::{Consent, Coverage, Stage, UserRole, Workload, WorkloadSpec};
-use verbund_model::{Command, Refusal};
 
 use super::Scene;
 use super::releases::open;
@@ -69,11 +69,6 @@ impl Pipeline {
         let before = (self.stored(), self.has_consent());
         self.market.refused(&self.job, command, part);
         assert_eq!((self.stored(), self.has_consent()), before);
-    }
-
-    /// Returns what a node answers before the command reaches the log.
-    fn at_node(&self, author: &Signer, command: &Command) -> Result<(), Refusal> {
-        self.market.scenario.federation.state.check_lending_early(&author.id, command)
     }
 
     /// Returns the command that closes a new incident about a vulnerability.
@@ -298,26 +293,6 @@ fn only_a_personal_key_closes_a_vulnerability() {
     let close = earlier.vulnerability();
     earlier.act(close);
     assert_eq!(earlier.open_incidents(), 0);
-}
-
-#[test]
-fn node_protects_customer_requirements_and_vulnerabilities_in_format_7() {
-    let mut pipeline = Pipeline::new(7, Stage::Production, Some("kost"));
-    let scenario = &mut pipeline.market.scenario;
-    scenario.federation.act(&scenario.node(0), Command::Replan { workload: name("db") });
-
-    for command in [
-        pipeline.vulnerability(),
-        pipeline.changing("spec.customer", Value::Null),
-        pipeline.changing("spec.requirements.schutzbedarf", json!("normal")),
-        Command::DeleteWorkload { name: name("db") },
-    ] {
-        assert!(pipeline.at_node(&pipeline.job, &command).is_err(), "{command:?}");
-        assert_eq!(pipeline.at_node(&pipeline.market.provider, &command), Ok(()));
-    }
-
-    let setting = pipeline.changing("spec.priority", json!(9));
-    assert_eq!(pipeline.at_node(&pipeline.job, &setting), Ok(()));
 }
 
 #[test]

@@ -109,7 +109,7 @@ impl Keyring {
 
 /// Returns two hashes of key and message in the form of a signature. Both are below the order and
 /// not zero, and the second is below half the order.
-fn cheap_signature(key: &PublicKey, message: &[u8]) -> Vec<u8> {
+pub fn cheap_signature(key: &PublicKey, message: &[u8]) -> Vec<u8> {
     let half = key.algorithm().coordinate_len();
     let part = |which: &[u8]| {
         let digest = Sha256::new()

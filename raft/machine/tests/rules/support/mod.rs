@@ -10,4 +10,6 @@
 pub mod build;
 pub mod keys;
 pub mod random;
+pub mod recorder;
+pub mod recording;
 pub mod watcher;
