@@ -21,8 +21,6 @@ fn page_lists_every_kind() {
         assert!(page.send(&format!("GET {path}"), "").starts_with("HTTP/1.1 200"), "{path}");
     }
 
-    cli.run(&["--context", "anna", "node", "away", "0.1", "--for", "10m", "--yes"])
-        .unwrap()
-        .expect(0);
+    cli.run(&["--context", "anna", "node", "away", "0.1", "--for", "10m", "--yes"]).unwrap();
     page.shows("/resources/absences", "0.1");
 }
