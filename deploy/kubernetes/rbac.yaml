@@ -214,7 +214,7 @@ rules:
 - {apiGroups: [config.openshift.io], resources: [apiservers], verbs: [list]}
 - {apiGroups: [operator.openshift.io], resources: [networks], verbs: [list]}
 - {apiGroups: [route.openshift.io], resources: [routes], verbs: [list]}
-# The default rules of release 0.4 read schedules.
+# Default rules that a federation has stored may read schedules.
 - {apiGroups: [velero.io], resources: [backups, schedules], verbs: [list]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -72,6 +72,18 @@ impl App {
         Ok(client)
     }
 
+    /// Like [`Self::client`], but returns `None` if there is no such context.
+    pub fn client_if_any(&self) -> Result<Option<Arc<Client>>, Failure> {
+        if self.job()?.is_none() {
+            // A service may have no home directory.
+            let Ok(paths) = self.paths() else { return Ok(None) };
+            if Contexts::read(&paths.contexts())?.choose(self.global.context.as_deref()).is_err() {
+                return Ok(None);
+            }
+        }
+        self.client().map(Some)
+    }
+
     /// Signs in, if the environment is that of a pipeline's job and no context is named.
     fn job(&self) -> Result<Option<Arc<Client>>, Failure> {
         if self.global.context.is_some() || self.job.borrow().is_some() {
@@ -127,10 +139,7 @@ impl App {
     pub fn client_of(&self, name: &str, context: Context, paths: Paths) -> Client {
         let consistency = match self.global.consistency {
             Some(cli::Consistency::Stale) => Consistency::Stale,
-            Some(cli::Consistency::Linearizable) | None if !self.global.stale => {
-                Consistency::Linearizable
-            }
-            Some(cli::Consistency::Linearizable) | None => Consistency::Stale,
+            Some(cli::Consistency::Linearizable) | None => Consistency::Linearizable,
         };
         let (passphrase, deadline) = (self.passphrase(), self.global.deadline.map(|span| span.0));
         Client::new(name, context, paths, Settings { passphrase, deadline, consistency })

@@ -1,8 +1,6 @@
 //! The tree of commands, and the handler of each. Arguments and handlers are in the folders of
 //! their features.
 
-pub mod old;
-
 use std::path::PathBuf;
 
 use clap::{ArgMatches, Subcommand};
@@ -63,8 +61,8 @@ pub enum Command {
     Invite(invitation::Invite),
     #[command(subcommand)]
     Suspend(Suspend),
-    #[command(arg_required_else_help = true)]
-    Resume(OwnOr<retry::ResumeFile, Resume>),
+    #[command(subcommand)]
+    Resume(Resume),
     #[command(subcommand)]
     Exclude(Exclude),
     #[command(subcommand)]
@@ -77,6 +75,7 @@ pub enum Command {
     #[command(subcommand)]
     Leave(Leave),
     Serve(config::Serve),
+    #[command(args_conflicts_with_subcommands = true)]
     Check {
         #[command(flatten)]
         args: check::Check,
@@ -106,8 +105,6 @@ pub enum Command {
     #[command(subcommand)]
     Guard(guard::GuardCommand),
     Version,
-    #[command(flatten)]
-    Old(old::OldCommand),
 }
 
 #[derive(Subcommand)]
@@ -343,9 +340,8 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
             Suspend::Site(args) => site::suspend_site(app, args).await,
         },
         Command::Resume(command) => match command {
-            OwnOr::Own(args) => retry::run(app, &args.file).await,
-            OwnOr::Subcommand(Resume::Org(args)) => org::resume_org(app, args).await,
-            OwnOr::Subcommand(Resume::Site(args)) => site::resume_site(app, args).await,
+            Resume::Org(args) => org::resume_org(app, args).await,
+            Resume::Site(args) => site::resume_site(app, args).await,
         },
         Command::Exclude(command) => match command {
             Exclude::Org(args) => org::exclude_org(app, args).await,
@@ -395,7 +391,6 @@ pub async fn dispatch(app: &App, command: Command, matches: &ArgMatches) -> Resu
         Command::Man { directory } => man::run(&directory),
         Command::Guard(_) => unreachable!("main runs the guard before it creates the runtime"),
         Command::Version => version(app),
-        Command::Old(command) => old::dispatch(app, command).await,
     }
 }
 

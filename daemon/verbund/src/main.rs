@@ -44,12 +44,10 @@ fn main() -> ExitCode {
     verbund_texts::init(Lang::choose(&arguments, |name| std::env::var(name).ok()));
     verbund_keys::ask_with(verbund_errors::question);
     // If a shell asks for completions, the program prints them and exits here.
-    clap_complete::CompleteEnv::with_factory(|| cli::with_old_names(cli::command())).complete();
+    clap_complete::CompleteEnv::with_factory(cli::command).complete();
 
-    let mut command = cli::typed_command(&arguments).unwrap_or_else(cli::command);
-    let arguments = cli::rewritten(&command, arguments);
-    let matches = match command.try_get_matches_from_mut(&arguments) {
-        Ok(matches) => matches,
+    let (command, matches) = match cli::parse(&arguments) {
+        Ok(parsed) => parsed,
         Err(error) => return usage(&error, &arguments),
     };
     if let Some(argument) = cli::misplaced_dash(&command, &matches) {

@@ -121,7 +121,7 @@ mod tests {
             ("verbund keys init --federation dvc --data-dir /site", "site /site"),
             ("verbund keys issued --data-dir /site", "site /site"),
             ("verbund keys list /keys", "nothing"),
-            ("verbund node list", "nothing"),
+            ("verbund get nodes", "nothing"),
         ] {
             assert_eq!(handed_over(line), wanted, "{line}");
         }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use serde_json::{Value, json};
+use serde_json::Value;
 use verbund_kit::{Federation, Settings, until_async};
 
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -1,6 +1,5 @@
 ### Alarme und der Befehl, der sie löscht.
 
-help-alarm = Alarme verwalten, die ein Knoten über Neustarts behält
 alarms-none = Dieser Knoten hat keine Alarme, die zu löschen sind.
 alarms-before = Bevor eine Verzweigung gelöscht wird, den Knoten anhalten, dessen Verlauf falsch ist, und seine Platte und einen Export des Prüfprotokolls aufbewahren. Nimmt dieser Knoten weiter teil, kommt der Alarm wieder. Die Alarme an jedem der übrigen Knoten löschen.
 confirm-clear-alarms = Diese Alarme löschen, damit dieser Knoten wieder schreibt?

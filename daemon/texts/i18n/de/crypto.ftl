@@ -42,11 +42,6 @@ crypto-votes = Stimmberechtigt
 crypto-weak-key = sein Schlüssel { $key } ist { $algorithm }; durch einen anderen Knoten ersetzen
 crypto-weaker = { $field } würde { $added } aufnehmen, was nicht stärker ist als { $strongest }; ein Kryptoprofil kann nur stärker werden
 
-help-crypto = Das Kryptoprofil verwalten: die Algorithmen, die der Verbund erlaubt
-help-crypto-plan = Zeigen, was eine Änderung bewirken würde, welche Schlüssel ungültig würden und welche Knoten sie nicht unterstützen. Exit-Code 0: nichts ändert sich; 3: unmöglich, oder nicht alle Knoten unterstützen sie; 5: alle Knoten unterstützen sie.
-help-crypto-plan_groups = Gruppen für den Schlüsselaustausch, die stärkste zuerst, durch Kommas getrennt: SECP256R1MLKEM768, secp384r1, secp256r1.
-help-crypto-plan_suites = Cipher-Suites, die stärkste zuerst: TLS_AES_256_GCM_SHA384, TLS_AES_128_GCM_SHA256.
-help-crypto-plan_authors = Algorithmen der Schlüssel, mit denen Benutzer, Knoten und Agenten signieren: p384, p256. Koordinatoren verwenden immer P-384.
 help-federation-set-crypto_groups = Gruppen für den Schlüsselaustausch, die stärkste zuerst, durch Kommas getrennt: SECP256R1MLKEM768, secp384r1, secp256r1.
 help-federation-set-crypto_suites = Cipher-Suites, die stärkste zuerst: TLS_AES_256_GCM_SHA384, TLS_AES_128_GCM_SHA256.
 help-federation-set-crypto_authors = Algorithmen der Schlüssel, mit denen Benutzer, Knoten und Agenten signieren: p384, p256. Koordinatoren verwenden immer P-384.

@@ -72,12 +72,6 @@ help-secret-set_from-file = Datei mit einem Wert, der genau so übernommen wird;
 help-secret-set_from-env-file = Datei mit Zeilen SCHLÜSSEL=WERT; - ist die Standardeingabe.
 help-secret-set_to = Standort, der das Geheimnis öffnen kann; mehrfach möglich (Vorgabe: alle, an denen das Fachverfahren laufen könnte).
 help-secret-set_delegate = Ob die Plattformbetreiber dieser Standorte es für weitere Standorte versiegeln dürfen: true oder false (Vorgabe: wie bisher; bei einem neuen Geheimnis false).
-help-secret-list = Geheimnisse auflisten. Werte werden nie gezeigt.
-help-secret-list_workload = Nur Geheimnisse dieses Fachverfahrens.
-help-secret-list_to-rotate = Nur Geheimnisse, die ein ausgeschlossener Standort kennt. Exit-Code 3, wenn es welche gibt.
-help-secret-show = Ein Geheimnis zeigen: seine Schlüssel und die Standorte, die es öffnen können
-help-secret-show_name = Name des Geheimnisses.
-help-secret-show_workload = Name des Fachverfahrens.
 help-secret-reseal = Dieselben Werte neu für andere Standorte versiegeln. Braucht die Werte, außer an einem Standort, der sie öffnen kann.
 help-secret-reseal_name = Name des Geheimnisses.
 help-secret-reseal_workload = Name des Fachverfahrens.
@@ -85,9 +79,6 @@ help-secret-reseal_from-file = Wie bei „secret set“.
 help-secret-reseal_from-env-file = Wie bei „secret set“.
 help-secret-reseal_to = Standort, der das Geheimnis öffnen kann; mehrfach möglich (Vorgabe: alle, an denen das Fachverfahren laufen könnte).
 help-secret-reseal_delegate = Wie bei „secret set“.
-help-secret-delete = Ein Geheimnis löschen, das sein Fachverfahren nicht mehr verwendet
-help-secret-delete_name = Name des Geheimnisses.
-help-secret-delete_workload = Name des Fachverfahrens.
 
 ### Befunde über Standorte.
 
@@ -96,20 +87,11 @@ column-summary = Zusammenfassung
 finding-no-details = der Befund { $name } hat keine Einzelheiten, nur eine Zusammenfassung
 finding-no-text = die Einzelheiten sind kein Text; mit „> DATEI“ in eine Datei schreiben
 
-help-finding = Befunde verwalten: Schwachstellen an Standorten. Alle können die Zusammenfassung lesen; nur gewählte Standorte können die Einzelheiten öffnen.
 help-create-finding_name = Name des Befunds.
 help-create-finding_site = Standort, um den es geht. Er kann die Einzelheiten öffnen.
 help-create-finding_summary = Zusammenfassung, die jedes Mitglied lesen kann.
 help-create-finding_details = Datei mit Einzelheiten; - ist die Standardeingabe. Sie werden auf diesem Rechner versiegelt.
 help-create-finding_to = Weiterer Standort, der die Einzelheiten öffnen kann; mehrfach möglich.
-help-finding-list = Befunde auflisten
-help-finding-show = Einen Befund zeigen, und die Standorte, die seine Einzelheiten öffnen können
-help-finding-show_name = Name des Befunds.
-help-finding-open = Die Einzelheiten eines Befunds ausgeben. An einem Standort ausführen, der sie öffnen kann.
-help-finding-open_name = Name des Befunds.
-help-finding-open_data-dir = Datenverzeichnis des Standorts, das seinen Versiegelungsschlüssel enthält oder nennt.
-help-finding-delete = Einen behobenen Befund löschen. Das Prüfprotokoll behält ihn, und Standorte, die seine Einzelheiten öffnen konnten, können es weiterhin.
-help-finding-delete_name = Name des Befunds.
 
 ### Geheimnisse unter den Manifesten
 

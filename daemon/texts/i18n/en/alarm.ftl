@@ -1,6 +1,5 @@
 ### Alarms, and the command that clears them.
 
-help-alarm = Manage the alarms that a node keeps across restarts
 alarms-none = This node has no alarms to clear.
 alarms-before = Before you clear a fork, stop the node whose history is wrong, and keep its disk and an export of the audit log. If that node still takes part, the alarm returns. Clear the alarms at each of the other nodes.
 confirm-clear-alarms = Clear these alarms, so that this node writes again?

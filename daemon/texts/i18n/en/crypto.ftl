@@ -42,11 +42,6 @@ crypto-votes = Voter
 crypto-weak-key = its key { $key } is { $algorithm }; replace it with another node
 crypto-weaker = { $field } would add { $added }, which is not stronger than { $strongest }; a crypto profile can only become stronger
 
-help-crypto = Manage the crypto profile: the algorithms that the federation allows
-help-crypto-plan = Show what a change would do, which keys it ends and which nodes do not support it. Exit code 0: nothing changes; 3: impossible, or not all nodes support it; 5: all nodes support it.
-help-crypto-plan_groups = Key exchange groups, the strongest first, separated by commas: SECP256R1MLKEM768, secp384r1, secp256r1.
-help-crypto-plan_suites = Cipher suites, the strongest first: TLS_AES_256_GCM_SHA384, TLS_AES_128_GCM_SHA256.
-help-crypto-plan_authors = Algorithms of the keys that users, nodes and agents sign with: p384, p256. Coordinators always use P-384.
 help-federation-set-crypto_groups = Key exchange groups, the strongest first, separated by commas: SECP256R1MLKEM768, secp384r1, secp256r1.
 help-federation-set-crypto_suites = Cipher suites, the strongest first: TLS_AES_256_GCM_SHA384, TLS_AES_128_GCM_SHA256.
 help-federation-set-crypto_authors = Algorithms of the keys that users, nodes and agents sign with: p384, p256. Coordinators always use P-384.

@@ -72,12 +72,6 @@ help-secret-set_from-file = File with a value, used exactly as it is; - is stand
 help-secret-set_from-env-file = File with KEY=VALUE lines; - is standard input.
 help-secret-set_to = Site that can open the secret; can be repeated (default: all sites where the workload might run).
 help-secret-set_delegate = Whether the Plattformbetreiber of these sites may seal it for more sites: true or false (default: as before; false for a new secret).
-help-secret-list = List secrets. Values are never shown.
-help-secret-list_workload = Only secrets of this workload.
-help-secret-list_to-rotate = Only secrets that an excluded site knows. Exit code 3 if there are any.
-help-secret-show = Show a secret: its keys, and the sites that can open it
-help-secret-show_name = Name of the secret.
-help-secret-show_workload = Name of the workload.
 help-secret-reseal = Seal the same values again for other sites. Needs the values, unless it runs at a site that can open them.
 help-secret-reseal_name = Name of the secret.
 help-secret-reseal_workload = Name of the workload.
@@ -85,9 +79,6 @@ help-secret-reseal_from-file = Same as for "secret set".
 help-secret-reseal_from-env-file = Same as for "secret set".
 help-secret-reseal_to = Site that can open the secret; can be repeated (default: all sites where the workload might run).
 help-secret-reseal_delegate = Same as for "secret set".
-help-secret-delete = Delete a secret that its workload no longer uses
-help-secret-delete_name = Name of the secret.
-help-secret-delete_workload = Name of the workload.
 
 ### Findings about sites.
 
@@ -96,20 +87,11 @@ column-summary = Summary
 finding-no-details = the finding { $name } has no details, only a summary
 finding-no-text = the details are not text; write them to a file with "> FILE"
 
-help-finding = Manage findings: weaknesses at sites. Everybody can read the summary; only chosen sites can open the details.
 help-create-finding_name = Name of the finding.
 help-create-finding_site = Site that the finding is about. It can open the details.
 help-create-finding_summary = Summary, which every member can read.
 help-create-finding_details = File with details; - is standard input. They are sealed on this machine.
 help-create-finding_to = Another site that can open the details; can be repeated.
-help-finding-list = List findings
-help-finding-show = Show a finding and the sites that can open its details
-help-finding-show_name = Name of the finding.
-help-finding-open = Print the details of a finding. Run it at a site that can open them.
-help-finding-open_name = Name of the finding.
-help-finding-open_data-dir = Data directory of the site, which holds or names its sealing key.
-help-finding-delete = Delete a finding that is fixed. The audit log keeps it, and sites that could open its details still can.
-help-finding-delete_name = Name of the finding.
 
 ### Secrets among manifests
 

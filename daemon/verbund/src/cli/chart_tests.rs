@@ -153,3 +153,12 @@ fn chart_has_the_version_of_the_program() {
         serde_saphyr::from_str(include_str!("../../../../deploy/chart/Chart.yaml")).unwrap();
     assert_eq!([&chart["version"], &chart["appVersion"]], [env!("CARGO_PKG_VERSION"); 2]);
 }
+
+/// Needs no helm, so it runs with every change.
+#[test]
+fn chart_starts_the_agent_by_its_listed_name() {
+    let template = std::fs::read_to_string(format!("{CHART}/templates/agent.yaml")).unwrap();
+    let lines = template.lines().map(str::trim).skip_while(|line| *line != "args:").skip(1);
+    let fixed = lines.map_while(|line| line.strip_prefix("- ").filter(|word| !word.contains("{{")));
+    assert!(parsed(&fixed.map(str::to_owned).collect::<Vec<_>>()).leader_elect);
+}

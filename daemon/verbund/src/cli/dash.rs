@@ -16,11 +16,7 @@ const ACCEPT_DASH: &[&str] = &[
     "help-audit-verify_file",
     "help-backup-create_out",
     "help-backup-verify_file",
-    "help-coordinator-appoint-submit_file",
     "help-create-finding_details",
-    // The command itself rejects it, with a reason.
-    "help-directive-sign_file",
-    "help-directive-submit_file",
     "help-federation-replace-root_file",
     "help-federation-set-policy_file",
     "help-found_file",
@@ -28,12 +24,10 @@ const ACCEPT_DASH: &[&str] = &[
     "help-keys-rotate-ca_certificate",
     "help-keys-sign-ca_request",
     "help-plan_file",
-    "help-resume_file",
     "help-retry_file",
     "help-secret-reseal_from-env-file",
     "help-secret-set_from-env-file",
     "help-submit_file",
-    "help-workload-render_file",
 ];
 
 /// Returns the argument that got `-` but does not accept it.

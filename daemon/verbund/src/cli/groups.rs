@@ -6,7 +6,7 @@ use verbund_texts::t;
 /// Where the Debian package installs the manual.
 const MANUAL: &str = "/usr/share/doc/verbund/html/index.html";
 
-/// The groups, each with its commands. All other commands still work, and are hidden.
+/// The groups, each with its commands. The main help omits all other commands.
 const GROUPS: &[(&str, &[&str])] = &[
     ("help-group-look", &["status", "get", "describe", "why", "logs", "audit", "ui"]),
     (

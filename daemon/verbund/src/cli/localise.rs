@@ -13,7 +13,6 @@ use verbund_texts::t;
 
 use super::Cli;
 use super::groups::grouped;
-use super::old_names::{first_command, rewritten};
 use super::options::{ACCEPT, with_short_options};
 use super::values::{deletable, org_roles, user_roles};
 
@@ -24,18 +23,13 @@ pub fn command() -> Command {
 }
 
 /// Like [`command`], but the commands that `arguments` do not contain are empty. That is several
-/// times as fast. Returns `None` if the arguments need another command, as the main help, a typing
-/// error and an old name do.
-#[must_use]
-pub fn typed_command(arguments: &[OsString]) -> Option<Command> {
+/// times as fast.
+pub(super) fn typed_command(arguments: &[OsString]) -> Command {
     let is_typed = |name: &str| arguments.iter().any(|argument| argument == name);
-    let root = with_texts(with_settings(Cli::command()).mut_subcommands(|command| {
+    with_texts(with_settings(Cli::command()).mut_subcommands(|command| {
         let name = command.get_name();
         if is_typed(name) { command } else { Command::new(name.to_owned()) }
-    }));
-
-    let first = first_command(&root, &rewritten(&root, arguments.to_vec()))?;
-    is_typed(first.get_name()).then_some(root)
+    }))
 }
 
 fn with_texts(root: Command) -> Command {
@@ -236,7 +230,6 @@ const GLOBAL: &[&str] = &[
     "lang",
     "output",
     "consistency",
-    "stale",
     "deadline",
     "passphrase-source",
     "yes",

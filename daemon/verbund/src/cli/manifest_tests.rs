@@ -5,7 +5,7 @@ use serde_json::Value;
 use verbund_agent::Enrolment;
 use verbund_keys::{KdfParameters, Passphrase, PassphraseSource};
 
-use super::{Cli, command, rewritten};
+use super::{Cli, command};
 use crate::commands::{Cluster, Command};
 use crate::workloads::agent::ClusterAgent;
 
@@ -41,7 +41,6 @@ fn named<'v>(list: &'v Value, key: &str, name: &str) -> &'v Value {
 
 pub(super) fn parsed(args: &[String]) -> ClusterAgent {
     let line = std::iter::once("verbund").chain(args.iter().map(String::as_str));
-    let line = rewritten(&command(), line.map(Into::into).collect());
     let matches = command().try_get_matches_from(line).unwrap_or_else(|error| panic!("{error}"));
     match Cli::from_arg_matches(&matches).unwrap().command {
         Command::Cluster(Cluster::Agent(run)) => *run,
@@ -128,8 +127,8 @@ fn agent_options_are_valid() {
     // The parser does reject unknown options.
     let mut wrong = arguments();
     wrong.push("--config=/etc/verbund/agent.toml".to_owned());
-    let wrong = std::iter::once("verbund".to_owned()).chain(wrong).map(Into::into).collect();
-    assert!(command().try_get_matches_from(rewritten(&command(), wrong)).is_err());
+    let wrong = std::iter::once("verbund".to_owned()).chain(wrong);
+    assert!(command().try_get_matches_from(wrong).is_err());
 }
 
 #[test]
@@ -243,4 +242,21 @@ fn agent_does_not_start_with_bad_copiers() {
     assert!(start(reserved).unwrap_err().contains(&copiers.check().unwrap_err()));
     assert!(start(r#"{"pods":{}}"#).unwrap_err().contains("unknown field"));
     assert!(start("pod: {}").is_err());
+}
+
+// SKEW(0.5): these are all arguments that its chart and manifests can pass to a new image.
+#[test]
+fn agent_starts_with_the_arguments_of_the_previous_release() {
+    let line = "verbund agent run --data-dir=/var/lib/verbund --enrolment=/etc/verbund/agent \
+        --leader-elect --guard-listen=0.0.0.0:7440 --guard-desk=10.96.12.0:7440,10.96.12.1:7440 \
+        --guard-image=verbund:latest --metrics-listen=0.0.0.0:7441 --guard-image-present \
+        --guard-user=cluster --registry-ca=/etc/verbund/registry/ca.crt --images-to=r.example/verbund \
+        --images-login=/etc/verbund/images/.dockerconfigjson --database-sources=192.0.2.0/24 \
+        --copiers={} --proxy-address=proxy.example:3128 \
+        --proxy-credentials-file=/etc/verbund/proxy/credentials --proxy-except=a.example \
+        --log-level=debug --log-format=json";
+    let (_, matches) = super::parse(&line.split(' ').map(Into::into).collect::<Vec<_>>()).unwrap();
+
+    let command = Cli::from_arg_matches(&matches).unwrap().command;
+    assert!(matches!(command, Command::Cluster(Cluster::Agent(run)) if run.guard_desk.len() == 2));
 }

@@ -7,16 +7,16 @@ mod dash;
 mod groups;
 mod localise;
 pub mod man;
-mod old_names;
 mod options;
 mod own_or;
 mod usage;
 
-use clap::{Args, Parser};
+use std::ffi::OsString;
+
+use clap::{ArgMatches, Args, Parser};
 use clap_complete::ArgValueCandidates;
 pub use dash::misplaced as misplaced_dash;
-pub use localise::{command, setting_id, typed_command, value_name};
-pub use old_names::{rewritten, with_old_names};
+pub use localise::{command, setting_id, value_name};
 pub use options::{ConfigFile, Confirm, SiteDirectory, losses, warn_ignored};
 pub use own_or::OwnOr;
 pub use usage::explain;
@@ -26,6 +26,24 @@ use verbund_operations::documents::values;
 
 use crate::commands::Command;
 use crate::output::Format;
+
+/// Parses a command line. Also returns the tree of commands that it was parsed with.
+pub fn parse(arguments: &[OsString]) -> Result<(clap::Command, ArgMatches), clap::Error> {
+    let mut arguments = arguments.to_vec();
+    // SKEW(0.5): its chart and manifests start a new image as `agent run`.
+    if let [_, group, name, ..] = &mut arguments[..]
+        && *group == "agent"
+        && *name == "run"
+    {
+        (*group, *name) = ("cluster".into(), "agent".into());
+    }
+
+    let parse = |mut root: clap::Command| {
+        root.try_get_matches_from_mut(&arguments).map(|matches| (root, matches))
+    };
+    // Help and suggestions need all commands.
+    parse(localise::typed_command(&arguments)).or_else(|_| parse(command()))
+}
 
 /// The whole command line.
 #[derive(Parser)]
@@ -56,8 +74,7 @@ pub struct Global {
     pub output: Option<Format>,
     #[arg(long, global = true, value_enum, value_name = "HOW")]
     pub consistency: Option<Consistency>,
-    #[arg(long, global = true, hide = true, conflicts_with = "consistency")]
-    pub stale: bool,
+
     #[arg(long, global = true, value_name = "TIME")]
     pub deadline: Option<Span>,
     #[arg(

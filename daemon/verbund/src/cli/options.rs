@@ -50,7 +50,7 @@ impl SiteDirectory {
 }
 
 /// Warns of options that `command` does not use. Each comes with whether it was given. They are not
-/// refused, because scripts of earlier releases may contain them.
+/// refused, because the command still does what the user asked for.
 pub fn warn_ignored(command: &str, options: &[(&str, bool)]) {
     for (option, _) in options.iter().filter(|(_, is_given)| *is_given) {
         warn(&t!("option-ignored", option = *option, command = format!("verbund {command}")));

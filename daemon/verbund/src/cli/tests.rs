@@ -1,5 +1,8 @@
-//! Checks that commands are valid and have help texts, and that texts mention only existing
-//! commands.
+//! Checks that commands are valid and have help texts, that few are hidden, and that texts and units
+//! use only existing commands and options.
+
+use std::collections::BTreeSet;
+use std::path::Path;
 
 use clap::Command;
 
@@ -18,6 +21,120 @@ fn walk(command: &Command, words: &str, visit: &mut impl FnMut(&str)) {
     for child in command.get_subcommands() {
         walk(child, format!("{words} {}", child.get_name()).trim_start(), visit);
     }
+}
+
+/// Returns a command and all commands below it, each with its words.
+fn all_commands<'a>(command: &'a Command, words: &str) -> Vec<(String, &'a Command)> {
+    let words = format!("{words} {}", command.get_name()).trim_start().to_owned();
+    let below = command.get_subcommands().flat_map(|child| all_commands(child, &words));
+    [(words.clone(), command)].into_iter().chain(below).collect()
+}
+
+fn parsed(line: &str) -> Result<ArgMatches, clap::Error> {
+    parse(&line.split(' ').map(OsString::from).collect::<Vec<_>>()).map(|(_, matches)| matches)
+}
+
+/// A renamed command or option keeps its old name for one release, and only in [`parse`].
+#[test]
+fn only_these_names_are_hidden() {
+    let (root, mut hidden) = (command(), BTreeSet::new());
+    for (words, command) in all_commands(&root, "") {
+        hidden.extend(command.get_all_aliases().map(|alias| format!("{words} as {alias}")));
+        // The main help lists the global options for all commands.
+        let is_root = words == "verbund";
+        for option in command.get_arguments().filter(|option| is_root || !option.is_global_set()) {
+            let name = option.get_long().unwrap_or(option.get_id().as_str());
+            let aliases = option.get_all_aliases().unwrap_or_default();
+            hidden.extend(aliases.iter().map(|alias| format!("--{name} as --{alias}")));
+            hidden.extend(option.is_hide_set().then(|| format!("--{name}")));
+        }
+        hidden.extend(command.is_hide_set().then_some(words));
+    }
+
+    let commands = ["verbund guard", "verbund man", "verbund retry", "verbund version"];
+    let options = ["--organisation as --org", "--yes"];
+    assert_eq!(Vec::from_iter(hidden), [&options[..], &commands].concat());
+}
+
+#[test]
+fn typed_commands_alone_parse_like_all_commands() {
+    for line in [
+        "verbund --context get status",
+        "verbund get events kfz -o json",
+        "verbund status get",
+        "verbund --help get",
+        "verbund gte sites",
+    ] {
+        let whole = command().try_get_matches_from(line.split(' '));
+        let text = |error: clap::Error| error.to_string();
+        assert_eq!(parsed(line).map_err(text), whole.map_err(text), "{line}");
+    }
+}
+
+#[test]
+fn options_of_check_are_refused_before_a_subcommand() {
+    assert!(parsed("verbund check network --config a.yaml").is_ok());
+    assert!(parsed("verbund check --config a.yaml network").is_err());
+}
+
+#[test]
+fn commands_refuse_losses_that_they_do_not_know() {
+    assert!(parsed("verbund failover kfz --accept data-loss --accept empty-volumes").is_ok());
+    assert!(parsed("verbund failover kfz --accept quorum-loss").is_err());
+    assert!(parsed("verbund move kfz --back --accept data-loss").is_err());
+}
+
+#[test]
+fn units_start_valid_commands() {
+    let mut units = Vec::new();
+    texts(
+        &Path::new(env!("CARGO_MANIFEST_DIR")).join("../../deploy/systemd"),
+        "service",
+        &mut units,
+    );
+    assert!(units.len() >= 3);
+
+    for (path, text) in units {
+        let line = text.lines().find_map(|line| line.strip_prefix("ExecStart=")).unwrap();
+        let parsed = command().try_get_matches_from(line.split(' '));
+        parsed.unwrap_or_else(|error| panic!("{path}: {error}"));
+    }
+}
+
+/// Options of other programs that messages mention.
+const FOREIGN_OPTIONS: &[&str] =
+    &["flatten", "init-pin", "login", "login-type", "minify", "output-dir-template"];
+
+/// Returns the names of the long options in a text.
+fn options(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
+    words
+        .filter_map(|word| word.strip_prefix("--"))
+        .filter(|name| name.starts_with(char::is_alphabetic))
+}
+
+fn has_option(command: &Command, name: &str) -> bool {
+    let is_named = |option: &clap::Arg| {
+        option.get_long() == Some(name)
+            || option.get_all_aliases().is_some_and(|all| all.contains(&name))
+    };
+    command.get_arguments().any(is_named)
+}
+
+#[test]
+fn options_in_messages_exist() {
+    let mut files = Vec::new();
+    texts(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../texts/i18n"), "ftl", &mut files);
+    let root = command();
+    let commands = all_commands(&root, "");
+    let exists = |name: &str| {
+        FOREIGN_OPTIONS.contains(&name) || commands.iter().any(|(_, one)| has_option(one, name))
+    };
+
+    let named: Vec<_> =
+        files.iter().flat_map(|(path, text)| options(text).map(move |name| (path, name))).collect();
+    let wrong: Vec<_> = named.iter().filter(|(_, name)| !exists(name)).collect();
+    assert!(named.len() > 200 && wrong.is_empty(), "{} options: {wrong:#?}", named.len());
 }
 
 #[test]
@@ -80,7 +197,7 @@ fn help_is_in_the_language_of_the_process() {
 }
 
 /// Adds the path and content of all files below `directory` with the extension `end`.
-fn texts(directory: &std::path::Path, end: &str, all: &mut Vec<(String, String)>) {
+fn texts(directory: &Path, end: &str, all: &mut Vec<(String, String)>) {
     for entry in std::fs::read_dir(directory).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
@@ -116,10 +233,12 @@ fn named(rest: &str) -> Vec<&str> {
 
 #[test]
 fn commands_in_texts_exist() {
-    let here = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
+    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut all = Vec::new();
     texts(&here.join("../texts/i18n"), "ftl", &mut all);
-    texts(&here.join("../../deploy/docs"), "md", &mut all);
+    for end in ["md", "yaml"] {
+        texts(&here.join("../../deploy"), end, &mut all);
+    }
     all.push((
         "README.md".to_owned(),
         std::fs::read_to_string(here.join("../../README.md")).unwrap(),
@@ -129,10 +248,8 @@ fn commands_in_texts_exist() {
     ["daemon", "agents", "pki", "raft", "ui"]
         .iter()
         .for_each(|folder| texts(&here.join("../..").join(folder), "rs", &mut sources));
-    // Tests and `cli` also contain the commands of earlier releases.
-    sources.retain(|(path, _)| {
-        !["/tests/", "tests.rs", "/verbund/src/cli/"].iter().any(|part| path.contains(part))
-    });
+    // Tests also contain wrong commands.
+    sources.retain(|(path, _)| !["/tests/", "tests.rs"].iter().any(|part| path.contains(part)));
     all.extend(sources.into_iter().map(|(path, text)| {
         let code: Vec<&str> =
             text.split("#[cfg(test)]").next().unwrap_or_default().lines().collect();
@@ -146,38 +263,42 @@ fn commands_in_texts_exist() {
     }));
 
     let root = command();
-    // The main help does not list these, but texts may mention them.
-    let unlisted = ["guard", "man", "retry", "version"];
     let (mut found, mut wrong) = (0, Vec::new());
 
     for (path, text) in &all {
-        let is_code = path.ends_with(".rs");
+        let is_message = path.ends_with(".ftl");
         for line in text.lines() {
             for (at, _) in line.match_indices("verbund ") {
                 // Otherwise it is a path, a name or a part of a word.
-                let before = &line[..at];
-                let prose =
-                    ["of ", "von ", "-u ", "grant "].iter().any(|word| before.ends_with(word));
+                let (before, after) = (&line[..at], &line[at + "verbund ".len()..]);
+                let prose = ["of ", "von ", "-u ", "grant ", "start ", "--bin ", " b\""]
+                    .iter()
+                    .any(|word| before.ends_with(word))
+                    || ["starts", "is ", "has "].iter().any(|word| after.starts_with(word));
                 let begins =
                     !prose && before.chars().next_back().is_none_or(|c| " `\"„(»".contains(c));
-                let words = if begins { named(&line[at + "verbund ".len()..]) } else { Vec::new() };
+                let words = if begins { named(after) } else { Vec::new() };
 
-                let mut command = &root;
+                let (mut command, mut is_known) = (&root, true);
                 for word in words {
-                    if command.get_subcommands().next().is_none() {
+                    let Some(child) = command.find_subcommand(word) else {
+                        // The remaining words may be a kind or a name.
+                        is_known =
+                            !command.has_subcommands() || command.get_positionals().count() > 0;
                         break;
-                    }
-                    match command.find_subcommand(word) {
-                        Some(child) if !child.is_hide_set() || unlisted.contains(&word) => {
-                            (command, found) = (child, found + 1)
-                        }
-                        // The remaining words are a kind or a name.
-                        None if is_code || command.get_positionals().next().is_some() => break,
-                        _ => {
-                            wrong.push(format!("{path}: {}", line.trim()));
-                            break;
-                        }
-                    }
+                    };
+                    (command, found) = (child, found + 1);
+                }
+
+                // A command ends with its quotation, its parentheses or its clause.
+                let rest = line[at..].split(['"', '“', ')']).next().unwrap_or_default();
+                let rest = [". ", ", ", "; "].iter().fold(rest, |rest, end| {
+                    rest.split_once(end).map_or(rest, |(before, _)| before)
+                });
+                let has_options =
+                    !is_message || !begins || options(rest).all(|name| has_option(command, name));
+                if !is_known || !has_options {
+                    wrong.push(format!("{path}: {}", line.trim()));
                 }
             }
         }

@@ -354,10 +354,6 @@ mod tests {
         assert!(explained(&["verbund", "statu"]).contains("Did you mean \"verbund status\"?"));
         let near = explained(&["verbund", "exclude", "sites", "nord"]);
         assert!(near.ends_with("Did you mean \"verbund exclude site nord\"?"), "{near}");
-        assert!(
-            !explained(&["verbund", "relocat"]).contains("relocate"),
-            "names of earlier releases are not suggested"
-        );
         assert!(explained(&["verbund", "status", "--bogus"]).contains("--bogus"));
         assert!(explained(&["verbund", "get", "sites", "nord", "sued"]).contains("argument sued"));
         assert!(explained(&["verbund", "suspend", "site"]).contains("<SITE>"));

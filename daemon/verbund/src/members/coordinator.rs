@@ -19,9 +19,9 @@ use verbund_texts::{local_of, t};
 use verbund_view::Paint;
 use verbund_view::coordinators::{Shown, compare, shown, sum, table};
 
-use self::appoint::{AppointCommand, CoordinatorAppoint};
+use self::appoint::CoordinatorAppoint;
 use crate::app::App;
-use crate::cli::{Confirm, OwnOr};
+use crate::cli::Confirm;
 
 /// `coordinator`
 #[derive(Subcommand)]
@@ -61,7 +61,7 @@ pub enum CoordinatorCommand {
         confirm: Confirm,
     },
     #[command(arg_required_else_help = true)]
-    Appoint(OwnOr<CoordinatorAppoint, AppointCommand>),
+    Appoint(CoordinatorAppoint),
 }
 
 pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure> {
@@ -86,8 +86,7 @@ pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure
         CoordinatorCommand::Set { keys, threshold, confirm } => {
             propose(app, next::Request::Set { keys, threshold }, &confirm).await
         }
-        CoordinatorCommand::Appoint(OwnOr::Own(args)) => appoint::appoint(app, args).await,
-        CoordinatorCommand::Appoint(OwnOr::Subcommand(command)) => appoint::run(app, command).await,
+        CoordinatorCommand::Appoint(args) => appoint::appoint(app, args).await,
     }
 }
 
@@ -97,7 +96,7 @@ async fn propose(app: &App, request: next::Request, confirm: &Confirm) -> Result
     let preview = next::preview(&client, request).await?;
 
     let next::Preview { current, keys, threshold } = &preview;
-    say(&compare(current, &CoordinatorNames::read(&*client).await, keys, *threshold));
+    say(&compare(current, &CoordinatorNames::read(&*client).await?, keys, *threshold));
     app.confirm(&t!("confirm-coordinators", m = *threshold, n = keys.len()), confirm.yes)?;
 
     let exit = app.change(&client, preview.change()).await?;
@@ -140,7 +139,7 @@ pub async fn get_coordinators(app: &App) -> Result<Exit, Failure> {
     let federation = resources.first().map(from_resource::<Federation>).transpose()?;
     let keys = federation.as_ref().map(|one| one.coordinators.keys.clone()).unwrap_or_default();
     let appointments = client.list_stale(Kind::Appointment).await?;
-    let names = CoordinatorNames::read(client).await;
+    let names = CoordinatorNames::read(client).await?;
 
     let shown = Shown {
         appointments,

@@ -3,7 +3,7 @@
 
 mod words;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -18,12 +18,6 @@ use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
-
-/// `crypto`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum CryptoCommand {
-    Plan(CryptoChange),
-}
 
 /// Changes to the profile. Settings without an option stay the same.
 #[derive(Args, Clone, Default)]
@@ -48,13 +42,6 @@ pub struct FederationSetCrypto {
     pub dry_run: bool,
     #[command(flatten)]
     pub confirm: Confirm,
-}
-
-pub async fn run(app: &App, command: CryptoCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        CryptoCommand::Plan(wanted) => plan(app, &client, wanted).await,
-    }
 }
 
 pub async fn describe_crypto(app: &App) -> Result<Exit, Failure> {

@@ -18,10 +18,8 @@ use verbund_operations::status::{Waiting, Waits};
 use verbund_texts::t;
 
 use super::coordinator::appoint::{ApproveAppointment, RejectAppointment};
-use super::directive::DirectiveCommand;
 use super::evidence::{ApproveEvidence, RejectEvidence};
 use super::exception::{ApproveException, RejectException};
-use super::proposal::ProposalCommand;
 use super::site::{ApproveSite, RejectSite};
 use crate::app::App;
 use crate::cli::{Confirm, SiteDirectory, warn_ignored};
@@ -88,15 +86,13 @@ pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Res
                 ApproveAppointment { file: path.to_owned(), site, confirm },
             )
         } else {
-            super::directive::run(app, DirectiveCommand::Sign { file: path.to_owned(), confirm })
-                .await
+            super::directive::sign::run(app, path, &confirm).await
         };
     }
 
-    match find(&*app.client()?, what, "approve").await? {
-        Subject::Proposal(hash) => {
-            super::proposal::run(app, ProposalCommand::Approve { hash, confirm }).await
-        }
+    let client = app.client()?;
+    match find(&client, what, "approve").await? {
+        Subject::Proposal(hash) => super::proposal::approve(app, &client, &hash, &confirm).await,
         Subject::Site(site) => {
             super::site::approve_site(
                 app,
@@ -121,8 +117,12 @@ pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Res
 /// Lists what waits for an approval, each with its command. Exits with 8 if some of it waits for
 /// this person.
 async fn list(app: &App) -> Result<Exit, Failure> {
-    let Waiting { sites, proposals, exceptions, evidence, orders, .. } =
+    let Waiting { sites, proposals, exceptions, evidence, orders, unread, .. } =
         Waiting::read(&*app.client()?).await;
+    if let Some(failure) = unread.into_iter().next() {
+        return Err(failure);
+    }
+
     let orders =
         orders.into_iter().filter(|(due, _)| *due == Due::Approval).map(|(_, waits)| waits);
     let all: Vec<Waits> = sites
@@ -157,10 +157,7 @@ pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Resu
     };
 
     match subject {
-        Subject::Proposal(hash) => {
-            super::proposal::check_withdrawable(&client, &hash).await?;
-            super::proposal::run(app, ProposalCommand::Withdraw { hash, confirm }).await
-        }
+        Subject::Proposal(hash) => super::proposal::withdraw(app, &client, &hash, &confirm).await,
         Subject::Appointment(hash) => {
             super::coordinator::appoint::reject_appointment(
                 app,

@@ -4,70 +4,31 @@
 pub mod exclude;
 pub mod proposed;
 pub mod repair;
-mod sign;
+pub mod sign;
 mod submit;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use clap::Subcommand;
 pub use exclude::exclude;
 pub use sign::next;
 pub use submit::submit;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{read_argument, say};
+use verbund_client::{Client, read_argument, say};
 use verbund_identity::directive::from_file;
-use verbund_model::SiteName;
 use verbund_model::resource::SignedDirective;
-use verbund_operations::documents::duration::Span;
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::report::held;
 use verbund_operations::members::directive::{act, parse};
+use verbund_operations::unread::or_warn;
 use verbund_texts::{local, t};
 use verbund_view::{Table, directives};
 
 use crate::app::App;
-use crate::cli::Confirm;
-use crate::output::Format;
+use crate::output::print;
 
 /// Maximum size of a directive's file, in bytes.
 const MAX_FILE: u64 = 512 * 1024;
-
-/// `directive`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum DirectiveCommand {
-    List,
-    Show {
-        #[arg(value_name = "FILE|NUMBER")]
-        directive: String,
-    },
-    Sign {
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-    Submit {
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-        #[arg(long = "site", value_name = "SITE")]
-        sites: Vec<SiteName>,
-        #[arg(long, value_name = "TIME")]
-        wait: Option<Span>,
-    },
-}
-
-pub async fn run(app: &App, command: DirectiveCommand) -> Result<Exit, Failure> {
-    match command {
-        DirectiveCommand::List => list(app).await,
-        DirectiveCommand::Show { directive } => show(app, &directive).await,
-        DirectiveCommand::Sign { file, confirm } => sign::run(app, &file, &confirm).await,
-        DirectiveCommand::Submit { file, sites, wait } => {
-            let text = read_argument(&file, MAX_FILE)?;
-            submit(app, text.as_bytes(), &sites, wait).await
-        }
-    }
-}
 
 /// Reads a directive's file, but does not verify its content.
 fn read(file: &Path) -> Result<SignedDirective, Failure> {
@@ -76,7 +37,7 @@ fn read(file: &Path) -> Result<SignedDirective, Failure> {
 }
 
 /// Shows a directive from a file, or from a site by number or hash.
-async fn show(app: &App, wanted: &str) -> Result<Exit, Failure> {
+pub async fn show(app: &App, wanted: &str) -> Result<Exit, Failure> {
     if !Path::new(wanted).exists() && wanted != "-" {
         return show_held(app, wanted).await;
     }
@@ -84,7 +45,7 @@ async fn show(app: &App, wanted: &str) -> Result<Exit, Failure> {
     let directive = parse(&signed)?;
     // This works offline, so the names of the signers are unknown.
     let text = directives::directive(&directive, &signed, &CoordinatorNames::default());
-    app.output.value(&serde_json::json!({ "directive": directive, "signed": signed }), || text)?;
+    print(&text)?;
     Ok(Exit::Ok)
 }
 
@@ -95,47 +56,39 @@ async fn show_held(app: &App, wanted: &str) -> Result<Exit, Failure> {
             .remedy(t!("directive-none-remedy")));
     };
     let directive = parse(&view.signed)?;
-    let text =
-        directives::directive(&directive, &view.signed, &CoordinatorNames::read(&*client).await)
-            + "\n"
-            + &directives::receipts(&view).render();
-    app.output.value(&view, || text)?;
+    let names = or_warn(CoordinatorNames::read(&*client).await);
+    let text = directives::directive(&directive, &view.signed, &names)
+        + "\n"
+        + &directives::receipts(&view).render();
+    print(&text)?;
     if !view.awaited.is_empty() || !view.recorded {
         say(&directives::open(&view));
     }
     Ok(if view.awaited.is_empty() && view.recorded { Exit::Ok } else { Exit::Warnings })
 }
 
-async fn list(app: &App) -> Result<Exit, Failure> {
-    let views = app.client()?.directives().await?;
-    if app.output.format() == Format::Name {
-        let names: String =
-            views.iter().map(|view| format!("directives/{}\n", view.hash)).collect();
-        crate::output::print(&names)?;
-        return Ok(Exit::Ok);
-    }
-
-    app.output.value(&views, || {
-        let mut table = Table::new(vec![
-            t!("column-number"),
-            t!("column-action"),
-            t!("column-prepared"),
-            t!("column-receipts"),
-            t!("column-recorded"),
-            t!("column-hash"),
+/// Lists the directives that the site holds, with their receipts. Needs no quorum.
+pub async fn list(client: &Client) -> Result<Exit, Failure> {
+    let views = client.directives().await?;
+    let mut table = Table::new(vec![
+        t!("column-number"),
+        t!("column-action"),
+        t!("column-prepared"),
+        t!("column-receipts"),
+        t!("column-recorded"),
+        t!("column-hash"),
+    ]);
+    for view in &views {
+        let (have, all) = (view.receipts.len(), view.receipts.len() + view.awaited.len());
+        table.row(vec![
+            view.number.to_string(),
+            act(&view.order),
+            local(view.issued),
+            t!("directive-of", have = have, all = all),
+            if view.recorded { t!("word-yes") } else { t!("word-no") },
+            view.hash.short(),
         ]);
-        for view in &views {
-            let (have, all) = (view.receipts.len(), view.receipts.len() + view.awaited.len());
-            table.row(vec![
-                view.number.to_string(),
-                act(&view.order),
-                local(view.issued),
-                t!("directive-of", have = have, all = all),
-                if view.recorded { t!("word-yes") } else { t!("word-no") },
-                view.hash.short(),
-            ]);
-        }
-        table.render()
-    })?;
+    }
+    print(&table.render())?;
     Ok(Exit::Ok)
 }

@@ -4,54 +4,23 @@
 
 pub mod review;
 
-use clap::{Args, Subcommand};
+use clap::Args;
+use verbund_client::Client;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_model::EvidenceName;
 use verbund_model::view::Kind;
-use verbund_operations::members::evidence;
 use verbund_operations::members::review::Decision;
-use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::resources::get::{print_list, print_one};
+use crate::resources::get::print_list;
 
-/// `evidence`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum EvidenceCommand {
-    List,
-    Show {
-        #[arg(value_name = "EVIDENCE")]
-        name: EvidenceName,
-    },
-    Delete {
-        #[arg(value_name = "EVIDENCE")]
-        name: EvidenceName,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-}
-
-pub async fn run(app: &App, command: EvidenceCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-
-    match command {
-        EvidenceCommand::List => {
-            let exit = print_list(app, &client, Kind::Evidence).await?;
-            review::show(app, &client, None).await?;
-            Ok(exit)
-        }
-        EvidenceCommand::Show { name } => {
-            let exit = print_one(app, &client, Kind::Evidence, name.as_str()).await?;
-            review::show(app, &client, Some(&name)).await?;
-            Ok(exit)
-        }
-        EvidenceCommand::Delete { name, confirm } => {
-            app.confirm(&t!("confirm-delete", what = format!("evidence/{name}")), confirm.yes)?;
-            app.change(&client, evidence::delete(name)).await
-        }
-    }
+/// Lists all evidence, with the decisions of the coordinators.
+pub async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+    let exit = print_list(app, client, Kind::Evidence).await?;
+    review::show(client, None).await?;
+    Ok(exit)
 }
 
 /// `approve evidence`

@@ -1,14 +1,13 @@
 //! `verbund create exception`, `verbund approve exception` and `verbund reject exception`:
 //! exceptions from a rule, with a reason and an end, approved by two coordinators.
 
-use clap::{ArgGroup, Args, Subcommand};
+use clap::{ArgGroup, Args};
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
 use verbund_model::resource::{EvidenceSubject, ExceptionSubject};
-use verbund_model::view::Kind;
 use verbund_model::{ClusterName, ExceptionName, SiteName, WorkloadName};
 use verbund_operations::documents::moment::Until;
 use verbund_operations::documents::yaml;
@@ -17,27 +16,6 @@ use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
-use crate::resources::get::{print_list, print_one};
-
-/// `exception`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum ExceptionCommand {
-    List,
-    Show {
-        #[arg(value_name = "EXCEPTION")]
-        name: ExceptionName,
-    },
-}
-
-pub async fn run(app: &App, command: ExceptionCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        ExceptionCommand::List => print_list(app, &client, Kind::Exception).await,
-        ExceptionCommand::Show { name } => {
-            print_one(app, &client, Kind::Exception, name.as_str()).await
-        }
-    }
-}
 
 /// `approve exception`
 #[derive(Args)]

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, stdout};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, read_all};
@@ -17,26 +17,8 @@ use verbund_texts::{listed, t};
 use verbund_view::{Table, clean_line};
 
 use crate::app::App;
-use crate::cli::Confirm;
-use crate::output::{Format, print, print_bytes};
-use crate::resources::get::{print_list, print_one};
-
-/// `finding`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum FindingCommand {
-    List,
-    Show {
-        #[arg(value_name = "FINDING")]
-        name: FindingName,
-    },
-    Open(FindingOpen),
-    Delete {
-        #[arg(value_name = "FINDING")]
-        name: FindingName,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-}
+use crate::output::{print, print_bytes};
+use crate::resources::get::print_list;
 
 /// `create finding`
 #[derive(Args, Clone)]
@@ -53,28 +35,6 @@ pub struct CreateFinding {
     pub sites: Vec<SiteName>,
 }
 
-/// `finding open`
-#[derive(Args, Clone)]
-pub struct FindingOpen {
-    #[arg(value_name = "FINDING")]
-    pub name: FindingName,
-    #[arg(long, value_name = "DIR")]
-    pub data_dir: PathBuf,
-}
-
-pub async fn run(app: &App, command: FindingCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        FindingCommand::List => list(app, &client).await,
-        FindingCommand::Show { name } => show(app, &client, &name).await,
-        FindingCommand::Open(open) => self::open(app, &client, &open).await,
-        FindingCommand::Delete { name, confirm } => {
-            app.confirm(&t!("confirm-delete", what = format!("findings/{name}")), confirm.yes)?;
-            app.change(&client, finding::delete(name)).await
-        }
-    }
-}
-
 pub async fn create_finding(app: &App, args: CreateFinding) -> Result<Exit, Failure> {
     let CreateFinding { name, site, summary, details, sites } = args;
     let client = app.client()?;
@@ -89,10 +49,8 @@ pub async fn create_finding(app: &App, args: CreateFinding) -> Result<Exit, Fail
 
 /// Lists all findings, with the former members that know the details. Those weaknesses must be
 /// fixed first.
-async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
-    let is_table = app.output.format() == Format::Table;
-    let findings: Vec<ReportedFinding> =
-        if is_table { read_all(client, Kind::Finding).await? } else { Vec::new() };
+pub async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+    let findings: Vec<ReportedFinding> = read_all(client, Kind::Finding).await?;
     if findings.is_empty() {
         return print_list(app, client, Kind::Finding).await;
     }
@@ -126,10 +84,7 @@ fn recipients_of(finding: &ReportedFinding) -> impl Iterator<Item = &SiteName> {
     finding.sealed.iter().flat_map(|sealed| sealed.recipients.keys())
 }
 
-async fn show(app: &App, client: &Client, name: &FindingName) -> Result<Exit, Failure> {
-    if app.output.format() != Format::Table {
-        return print_one(app, client, Kind::Finding, name.as_str()).await;
-    }
+pub async fn show(client: &Client, name: &FindingName) -> Result<Exit, Failure> {
     let finding = find(client, name).await?;
     let mut table = Table::plain();
     table.fact(t!("column-site"), finding.site.to_string());
@@ -140,9 +95,9 @@ async fn show(app: &App, client: &Client, name: &FindingName) -> Result<Exit, Fa
 }
 
 /// Prints the details.
-async fn open(app: &App, client: &Client, open: &FindingOpen) -> Result<Exit, Failure> {
-    let values =
-        verbund_site::finding::open(client, &open.name, &open.data_dir, app.passphrase()).await?;
+pub async fn open(app: &App, name: &FindingName, data_dir: &Path) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let values = verbund_site::finding::open(&client, name, data_dir, app.passphrase()).await?;
     for (_, details) in values.iter() {
         write(details)?;
     }

@@ -3,21 +3,18 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use clap_complete::ArgValueCandidates;
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_model::resource::{Address, Millis, OrgRole};
-use verbund_model::view::Kind;
 use verbund_model::{KeyId, OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::documents::moment::Until;
-use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values;
 use verbund_operations::members::invitation::{self, Issued, Request};
 use verbund_operations::members::organisation::New;
-use verbund_operations::resource::by_prefix;
 use verbund_texts::{local, t, utc};
 
 use crate::app::App;
@@ -52,29 +49,6 @@ pub struct NewOrganisation {
     pub display_name: Option<String>,
     #[arg(long = "role", value_name = "ROLE", value_parser = values::org_role, add = ArgValueCandidates::new(candidates::org_roles))]
     pub roles: Vec<OrgRole>,
-}
-
-/// `invitation`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum InvitationCommand {
-    List,
-    Revoke {
-        #[arg(value_name = "ID")]
-        id: HashPrefix,
-    },
-}
-
-pub async fn run(app: &App, command: InvitationCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        InvitationCommand::List => {
-            crate::resources::get::print_list(app, &client, Kind::Invitation).await
-        }
-        InvitationCommand::Revoke { id } => {
-            let found = by_prefix(&client, Kind::Invitation, &id).await?;
-            app.change(&client, invitation::revoke(found.metadata.name.parse()?)).await
-        }
-    }
 }
 
 pub async fn invite(app: &App, invite: Invite) -> Result<Exit, Failure> {

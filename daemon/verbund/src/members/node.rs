@@ -1,5 +1,5 @@
-//! `verbund node add`, `away`, `back` and `replace`, `verbund update node` and
-//! `verbund delete node`: nodes of your site, and the replacement of a lost voter.
+//! `verbund node add`, `away`, `back` and `replace`, and `verbund update node`: nodes of your site,
+//! and the replacement of a lost voter.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,6 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::resource::Address;
-use verbund_model::view::Kind;
 use verbund_model::{Accepted, NodeId, SiteName};
 use verbund_operations::action::Loss;
 use verbund_operations::documents::duration::Span;
@@ -26,8 +25,6 @@ use crate::cli::{ConfigFile, Confirm, losses};
 /// `node`
 #[derive(Subcommand)]
 pub enum NodeCommand {
-    #[command(hide = true)]
-    List,
     Add {
         #[arg(value_name = "SITE")]
         site: SiteName,
@@ -39,13 +36,6 @@ pub enum NodeCommand {
         addresses: Vec<Address>,
         #[command(flatten)]
         config: ConfigFile,
-    },
-    #[command(hide = true)]
-    Remove {
-        #[arg(value_name = "NODE")]
-        node: NodeId,
-        #[command(flatten)]
-        confirm: Confirm,
     },
     Away {
         #[arg(value_name = "NODE")]
@@ -77,9 +67,6 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
 
     let change = match command {
-        NodeCommand::List => {
-            return crate::resources::get::print_list(app, &client, Kind::Node).await;
-        }
         NodeCommand::Add { site, data_dir, ca_dir, addresses, config } => {
             // The printed commands must work in any directory.
             let data_dir = std::path::absolute(data_dir)?;
@@ -90,10 +77,6 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
                 tell_next(&data_dir, config);
             }
             return Ok(exit);
-        }
-        NodeCommand::Remove { node, confirm } => {
-            app.confirm(&t!("confirm-remove-node", node = node.to_string()), confirm.yes)?;
-            node::remove(node)
         }
         NodeCommand::Away { node, span, dry_run, confirm, accept } => {
             let preview = away::Preview::read(&client, node, span.millis()).await?;

@@ -1,13 +1,12 @@
-//! `verbund create org`, `verbund create administrator`, `verbund update org` and
-//! `verbund describe org`: organisations and their administrators.
+//! `verbund create org`, `verbund create administrator` and `verbund update org`: organisations and
+//! their administrators.
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, from_resource, say};
-use verbund_model::resource::{Contact, OrgRole};
-use verbund_model::view::Kind;
+use verbund_client::say;
+use verbund_model::resource::OrgRole;
 use verbund_model::{OrgName, PublicKey, UserId};
 use verbund_operations::documents::values::{org_role, public_key};
 use verbund_operations::members::fingerprint::fingerprint;
@@ -16,34 +15,12 @@ use verbund_operations::members::organisation::{self, ADMINISTRATOR, New, Update
 use verbund_operations::members::proposal::federation;
 use verbund_operations::members::suspension;
 use verbund_texts::t;
-use verbund_view::Table;
 
 use super::directive::exclude::Exclude;
 use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
-use crate::output::Format;
-
-/// `org`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum OrgCommand {
-    List,
-    Show {
-        #[arg(value_name = "ORG")]
-        name: OrgName,
-    },
-}
-
-pub async fn run(app: &App, command: OrgCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        OrgCommand::List => {
-            crate::resources::get::print_list(app, &client, Kind::Organisation).await
-        }
-        OrgCommand::Show { name } => show(app, &client, &name).await,
-    }
-}
 
 /// `create administrator`
 #[derive(Args)]
@@ -171,18 +148,4 @@ pub async fn update_org(app: &App, args: UpdateOrg) -> Result<Exit, Failure> {
 
     let update = Update { display_name, contact, add_roles: add, remove_roles: remove };
     app.change(&client, organisation::update(&client, name, update).await?).await
-}
-
-/// Shows an organisation. The text output also contains its contact.
-async fn show(app: &App, client: &Client, name: &OrgName) -> Result<Exit, Failure> {
-    let exit =
-        crate::resources::get::print_one(app, client, Kind::Organisation, name.as_str()).await?;
-    if app.output.format() == Format::Table
-        && let Some(read) = client.get(Kind::Contact, name.as_str()).await?
-    {
-        let mut table = Table::plain();
-        table.row(vec![t!("column-contact"), from_resource::<Contact>(&read.value)?.contact]);
-        crate::output::print(&table.render())?;
-    }
-    Ok(exit)
 }

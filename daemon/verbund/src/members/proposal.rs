@@ -1,13 +1,12 @@
 //! `verbund approve`, `verbund reject` and `verbund describe proposal`: proposals that several
 //! coordinators must approve.
 
-use clap::Subcommand;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
-use verbund_model::view::{Kind, Resource};
+use verbund_model::view::Resource;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive;
@@ -18,56 +17,15 @@ use verbund_view::proposals::{details, facts};
 use super::directive::proposed;
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::output::Format;
 
-/// `proposal`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum ProposalCommand {
-    List,
-    Show {
-        #[arg(value_name = "HASH")]
-        hash: HashPrefix,
-    },
-    Approve {
-        #[arg(value_name = "HASH")]
-        hash: HashPrefix,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-    Withdraw {
-        #[arg(value_name = "HASH")]
-        hash: HashPrefix,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-}
-
-pub async fn run(app: &App, command: ProposalCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        ProposalCommand::List => {
-            crate::resources::get::print_list(app, &client, Kind::Proposal).await
-        }
-        ProposalCommand::Show { hash } => show(app, &client, &hash).await,
-        ProposalCommand::Approve { hash, confirm } => approve(app, &client, &hash, &confirm).await,
-        ProposalCommand::Withdraw { hash, confirm } => {
-            withdraw(app, &client, &hash, &confirm).await
-        }
-    }
-}
-
-async fn show(app: &App, client: &Client, hash: &HashPrefix) -> Result<Exit, Failure> {
+pub async fn show(client: &Client, hash: &HashPrefix) -> Result<Exit, Failure> {
     let (resource, proposal) = find(client, hash).await?;
-    if matches!(app.output.format(), Format::Table) {
-        crate::output::print(&describe(client, &resource, &proposal).await?)?;
-    } else {
-        app.output.resource(&resource)?;
-    }
+    crate::output::print(&describe(client, &resource, &proposal).await?)?;
     Ok(Exit::Ok)
 }
 
 /// Approves a proposal, and prints whether it was carried out or still waits.
-async fn approve(
+pub async fn approve(
     app: &App,
     client: &Client,
     hash: &HashPrefix,
@@ -104,13 +62,15 @@ async fn approve(
     Ok(exit)
 }
 
-async fn withdraw(
+/// Withdraws the approval of the context's key. Fails if there is none.
+pub async fn withdraw(
     app: &App,
     client: &Client,
     hash: &HashPrefix,
     confirm: &Confirm,
 ) -> Result<Exit, Failure> {
     let (_, proposal) = find(client, hash).await?;
+    proposal::check_withdrawable(&proposal, client.known_key())?;
 
     let what = act(&proposal.action)?;
     let question = match directive::drafted(&proposal) {
@@ -122,11 +82,6 @@ async fn withdraw(
     app.change(client, proposal::withdraw(client, proposal.hash).await?).await
 }
 
-/// Fails if the context's key has no approval to withdraw.
-pub async fn check_withdrawable(client: &Client, hash: &HashPrefix) -> Result<(), Failure> {
-    proposal::check_withdrawable(&find(client, hash).await?.1, client.known_key())
-}
-
 /// Describes a proposal in full, so that coordinators can read it before they sign.
 async fn describe(
     client: &Client,
@@ -134,7 +89,7 @@ async fn describe(
     proposal: &Proposal,
 ) -> Result<String, Failure> {
     let federation = federation(client).await?;
-    let names = CoordinatorNames::read(client).await;
+    let names = CoordinatorNames::read(client).await?;
     let mut text = text(&federation, &names, resource, proposal)?;
     if let Some(heard) = heard(client, proposal).await {
         text += &format!("{heard}\n");

@@ -6,7 +6,7 @@ mod report;
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
@@ -15,16 +15,6 @@ use verbund_operations::members::recovery::{self, AbsentSite, Assessment};
 
 use crate::app::App;
 use crate::cli::{Confirm, warn_ignored};
-
-/// `recover`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum RecoverCommand {
-    Plan,
-    Report {
-        #[arg(long, value_name = "DIR")]
-        data_dir: Option<PathBuf>,
-    },
-}
 
 /// Options of a recovery.
 #[derive(Args, Clone)]
@@ -46,13 +36,6 @@ pub struct FederationRecover {
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub confirm: Confirm,
-}
-
-pub async fn run(app: &App, command: RecoverCommand) -> Result<Exit, Failure> {
-    match command {
-        RecoverCommand::Plan => plan::run(app).await,
-        RecoverCommand::Report { data_dir } => report::run(app, data_dir.as_deref()).await,
-    }
 }
 
 pub async fn recover(app: &App, wanted: FederationRecover) -> Result<Exit, Failure> {

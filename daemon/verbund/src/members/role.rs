@@ -1,32 +1,16 @@
 //! `verbund create role` and `verbund delete role`: roles of users.
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_model::resource::UserRole;
-use verbund_model::view::Kind;
 use verbund_model::{OrgName, SiteName, UserId};
 use verbund_operations::documents::values::user_role;
 use verbund_operations::members::user::{bind_role, unbind_role};
 
 use crate::app::App;
 use crate::cli::candidates;
-
-/// `role`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum RoleCommand {
-    List,
-}
-
-pub async fn run(app: &App, command: RoleCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        RoleCommand::List => {
-            crate::resources::get::print_list(app, &client, Kind::RoleBinding).await
-        }
-    }
-}
 
 /// `create role`
 #[derive(Args)]

@@ -3,9 +3,8 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use clap_complete::ArgValueCandidates;
-use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
@@ -21,6 +20,7 @@ use verbund_operations::members::member::Member;
 use verbund_operations::members::proposal::{self, still_waiting};
 use verbund_operations::members::{readmission, site, suspension};
 use verbund_operations::resource;
+use verbund_operations::unread;
 use verbund_operations::workloads::cluster::location;
 use verbund_operations::workloads::placing;
 use verbund_texts::{groups, local_of, t};
@@ -33,25 +33,7 @@ use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
 use crate::cli::{Confirm, candidates};
-use crate::output::Format;
-
-/// `site`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum SiteCommand {
-    List,
-    Show {
-        #[arg(value_name = "SITE")]
-        site: SiteName,
-    },
-}
-
-pub async fn run(app: &App, command: SiteCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        SiteCommand::List => list(app, &client).await,
-        SiteCommand::Show { site } => show(app, &client, &site).await,
-    }
-}
+use crate::output::{print, warn};
 
 /// `approve site`
 #[derive(Args)]
@@ -79,7 +61,7 @@ pub async fn approve_site(app: &App, args: ApproveSite) -> Result<Exit, Failure>
     admission::check(&request, fingerprint.as_deref())?;
     say(&applicant(&client, &request).await?);
     for warning in readmission::warnings(&*client, &request.request).await? {
-        crate::output::warn(&warning.text());
+        warn(&warning.text());
     }
 
     let proof = match code {
@@ -205,14 +187,17 @@ pub async fn resume_site(app: &App, args: ResumeSite) -> Result<Exit, Failure> {
     let client = app.client()?;
     let exit = app.change(&client, suspension::resume(Member::Site(args.site.clone()))).await?;
 
-    // The change is made, so a failed read must not fail the command.
-    if let Ok(Some(owner)) = suspension::suspended_owner(&client, &args.site).await {
-        let (site, organisation) = (args.site.as_str(), owner.as_str());
-        crate::output::warn(&t!(
-            "resume-owner-suspended",
-            site = site,
-            organisation = organisation
-        ));
+    match suspension::suspended_owner(&client, &args.site).await {
+        Ok(None) => {}
+        Ok(Some(owner)) => {
+            let (site, organisation) = (args.site.as_str(), owner.as_str());
+            warn(&t!("resume-owner-suspended", site = site, organisation = organisation));
+        }
+        // The change is made, so the command has not failed.
+        Err(failure) => {
+            say(&unread::text(&failure));
+            return Ok(Exit::Warnings);
+        }
     }
     Ok(exit)
 }
@@ -243,20 +228,14 @@ pub async fn update_site(app: &App, args: UpdateSite) -> Result<Exit, Failure> {
     app.change(&*app.client()?, site::set_land(args.site, args.land)).await
 }
 
-/// Lists all sites. The text output also contains sites that wait for admission.
-async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+/// Lists all sites, and those that wait for admission.
+pub async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     let exit = crate::resources::get::print_list(app, client, Kind::Site).await?;
-    if app.output.format() != Format::Table {
-        return Ok(exit);
-    }
+
     let waiting = waiting(client).await?;
     if !waiting.is_empty() {
         let federation = proposal::federation(client).await?;
-        crate::output::print(&format!(
-            "\n{}\n{}",
-            t!("site-waiting"),
-            requests(&federation, &waiting).render()
-        ))?;
+        print(&format!("\n{}\n{}", t!("site-waiting"), requests(&federation, &waiting).render()))?;
         say(&t!("site-waiting-next"));
     }
     Ok(exit)
@@ -286,7 +265,7 @@ fn requests(federation: &Federation, waiting: &[Admission]) -> Table {
 }
 
 /// Shows the requests of a site that is not admitted yet.
-async fn show_waiting(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failure> {
+async fn show_waiting(client: &Client, name: &SiteName) -> Result<Exit, Failure> {
     let waiting: Vec<Admission> =
         waiting(client).await?.into_iter().filter(|a| a.request.site == *name).collect();
     if waiting.is_empty() {
@@ -299,38 +278,33 @@ async fn show_waiting(app: &App, client: &Client, name: &SiteName) -> Result<Exi
     for admission in &waiting {
         text += &format!("\n{}", describe(admission, &of_request(&admission.request)?));
     }
-    app.output.value(&waiting, || text + "\n")?;
+    print(&(text + "\n"))?;
     say(&t!("site-waiting-next"));
     Ok(Exit::Waiting)
 }
 
-async fn show(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failure> {
+pub async fn show(client: &Client, name: &SiteName) -> Result<Exit, Failure> {
     let Some(read) = client.get(Kind::Site, name.as_str()).await? else {
-        return show_waiting(app, client, name).await;
+        return show_waiting(client, name).await;
     };
 
     let site: Site = from_resource(&read.value)?;
     let fingerprints = of_site(&site)?;
-    let named: Vec<_> =
-        fingerprints.iter().map(|f| json!({ "key": f.name, "sha256": f.hash })).collect();
-    let value = json!({ "resource": read.value, "fingerprints": named });
     let pin = fingerprints.first().map(|f| f.hash.to_string()).unwrap_or_default();
 
-    app.output.value(&value, || {
-        let mut facts = Table::plain();
-        facts.fact(t!("column-name"), site.name.to_string());
-        facts.fact(t!("column-organisation"), site.organisation.to_string());
-        facts.fact(t!("column-land"), site.land.to_string());
-        facts.fact(t!("column-standing"), kinds::standing(&read.value.status["standing"]));
-        if let Some(declared) = &site.facts {
-            facts.fact(t!("column-location"), location(declared.coordinates));
-        }
-        facts.fact(t!("column-pin"), pin);
-        for row in placing::maintenance(&site.maintenance) {
-            facts.row(vec![t!("workload-maintenance"), row]);
-        }
-        facts.render() + "\n" + &table(&fingerprints).render()
-    })?;
+    let mut facts = Table::plain();
+    facts.fact(t!("column-name"), site.name.to_string());
+    facts.fact(t!("column-organisation"), site.organisation.to_string());
+    facts.fact(t!("column-land"), site.land.to_string());
+    facts.fact(t!("column-standing"), kinds::standing(&read.value.status["standing"]));
+    if let Some(declared) = &site.facts {
+        facts.fact(t!("column-location"), location(declared.coordinates));
+    }
+    facts.fact(t!("column-pin"), pin);
+    for row in placing::maintenance(&site.maintenance) {
+        facts.row(vec![t!("workload-maintenance"), row]);
+    }
+    print(&(facts.render() + "\n" + &table(&fingerprints).render()))?;
     Ok(Exit::Ok)
 }
 

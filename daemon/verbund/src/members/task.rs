@@ -1,6 +1,6 @@
 //! `verbund create task` and `verbund close task`: tasks of organisations, with a due date.
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Task;
@@ -11,20 +11,6 @@ use verbund_operations::members::task::{finish, set};
 use verbund_operations::resource::none;
 
 use crate::app::App;
-use crate::resources::get::print_list;
-
-/// `task`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum TaskCommand {
-    List,
-}
-
-pub async fn run(app: &App, command: TaskCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        TaskCommand::List => print_list(app, &client, Kind::Task).await,
-    }
-}
 
 /// `close task`
 #[derive(Args)]

@@ -1,6 +1,6 @@
 //! `verbund federation upgrade`: switches on the next log format, after all daemons are updated.
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use verbund_api::port::Formats;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -10,20 +10,6 @@ use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::Confirm;
-
-/// `upgrade`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum UpgradeCommand {
-    Plan,
-}
-
-pub async fn run(app: &App, command: UpgradeCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    let formats = client.formats().await?;
-    match command {
-        UpgradeCommand::Plan => plan(app, &formats),
-    }
-}
 
 /// `federation upgrade`
 #[derive(Args)]

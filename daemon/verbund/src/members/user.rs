@@ -1,6 +1,6 @@
 //! `verbund create user`, `verbund create key` and `verbund delete key`: users and their keys.
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use serde::Serialize;
 use verbund_client::Change;
 use verbund_client::exit::Exit;
@@ -17,32 +17,6 @@ use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::Confirm;
-
-/// `user`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum UserCommand {
-    Delete {
-        #[arg(value_name = "USER")]
-        user: UserId,
-        #[arg(long = "org", value_name = "ORG")]
-        organisation: OrgName,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
-    List,
-}
-
-pub async fn run(app: &App, command: UserCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        UserCommand::List => crate::resources::get::print_list(app, &client, Kind::User).await,
-        UserCommand::Delete { user, organisation, confirm } => {
-            let name = format!("{organisation}.{user}");
-            app.confirm(&t!("confirm-delete", what = name), confirm.yes)?;
-            app.change(&client, user::delete(organisation, user)).await
-        }
-    }
-}
 
 /// `create key`
 #[derive(Args)]

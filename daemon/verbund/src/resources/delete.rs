@@ -10,6 +10,7 @@ use verbund_model::{OrgName, WorkloadName};
 use verbund_operations::action::{Loss, Risk as _};
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values;
+use verbund_operations::members::policy;
 use verbund_operations::resource::{by_prefix, deletion, is_digest};
 use verbund_texts::t;
 
@@ -61,7 +62,16 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
 
     let preview = deletion::preview(&client, delete.kind, &name, &delete.accept).await?;
     preview.risks.iter().for_each(|risk| say(&risk.text()));
-    app.confirm(&t!("confirm-delete", what = preview.what.as_str()), delete.confirm.yes)?;
+    if delete.kind == Kind::Policy {
+        policy::notes(&client, &name.parse()?, None).await?.iter().for_each(|note| say(note));
+    }
+    let question = match delete.kind {
+        Kind::Cluster => t!("confirm-remove-cluster", cluster = name.as_str()),
+        Kind::Consent => t!("confirm-withdraw", workload = name.as_str()),
+        Kind::Node => t!("confirm-remove-node", node = name.as_str()),
+        _ => t!("confirm-delete", what = preview.what.as_str()),
+    };
+    app.confirm(&question, delete.confirm.yes)?;
 
     let accepted = deletion::submit(&client, &preview, delete.resource_version, &delete.accept);
     let accepted = accepted.await?;

@@ -17,14 +17,9 @@ use verbund_view::{Table, outages};
 
 use super::get::{Get, full_name};
 use crate::app::App;
-use crate::members::directive::DirectiveCommand;
-use crate::members::finding::{FindingCommand, FindingOpen};
-use crate::members::proposal::ProposalCommand;
-use crate::members::site::SiteCommand;
+use crate::members::{directive, evidence, finding, proposal, site};
 use crate::output::{Format, print};
-use crate::workloads::cluster::ClusterCommand;
-use crate::workloads::secret::SecretCommand;
-use crate::workloads::workload::WorkloadCommand;
+use crate::workloads::{cluster, secret, workload};
 
 /// `describe`
 #[derive(Args, Clone)]
@@ -45,65 +40,41 @@ pub async fn run(
         return super::get::run(app, get).await;
     };
     if details {
-        return open(app, kind, &name, data_dir.unwrap_or_default()).await;
+        if kind != Kind::Finding {
+            return Err(Failure::usage(t!("describe-details-only")));
+        }
+        return finding::open(app, &name.parse()?, &data_dir.unwrap_or_default()).await;
     }
     // Programs get the resource unchanged.
     if app.output.format() != Format::Table || (watch && kind != Kind::Workload) {
         return super::get::run(app, get).await;
     }
 
+    // The file of a directive can be shown without a context.
+    if kind == Kind::Directive {
+        return directive::show(app, &name).await;
+    }
+
+    let client = &*app.client()?;
     match kind {
-        Kind::Site => {
-            crate::members::site::run(app, SiteCommand::Show { site: name.parse()? }).await
-        }
-        Kind::Workload => {
-            crate::workloads::workload::run(
-                app,
-                WorkloadCommand::Show { name: name.parse()?, watch },
-            )
-            .await
-        }
-        Kind::Cluster => {
-            crate::workloads::cluster::run(app, ClusterCommand::Show { name: name.parse()? }).await
-        }
-        Kind::Directive => {
-            crate::members::directive::run(app, DirectiveCommand::Show { directive: name }).await
-        }
-        Kind::Finding => {
-            crate::members::finding::run(app, FindingCommand::Show { name: name.parse()? }).await
-        }
-        Kind::Proposal => {
-            let hash = name.parse().map_err(Failure::usage)?;
-            crate::members::proposal::run(app, ProposalCommand::Show { hash }).await
-        }
+        Kind::Site => site::show(client, &name.parse()?).await,
+        Kind::Workload if watch => workload::watch(app, client, &name.parse()?).await,
+        Kind::Workload => workload::show(client, &name.parse()?).await,
+        Kind::Cluster => cluster::show(client, &name.parse()?).await,
+        Kind::Finding => finding::show(client, &name.parse()?).await,
+        Kind::Proposal => proposal::show(client, &name.parse().map_err(Failure::usage)?).await,
         Kind::Secret => {
             let whole = full_name(kind, &name, &filter);
             let Some((workload, name)) = whole.split_once('.') else {
                 return Err(Failure::usage(t!("delete-secret-name", name = name)));
             };
-            crate::workloads::secret::run(
-                app,
-                SecretCommand::Show { name: name.parse()?, workload: workload.parse()? },
-            )
-            .await
+            secret::show(client, &workload.parse()?, &name.parse()?).await
         }
-        _ => one(app, &*app.client()?, kind, &full_name(kind, &name, &filter)).await,
+        _ => one(client, kind, &full_name(kind, &name, &filter)).await,
     }
 }
 
-/// Opens the sealed details of a finding.
-async fn open(app: &App, kind: Kind, name: &str, data_dir: PathBuf) -> Result<Exit, Failure> {
-    if kind != Kind::Finding {
-        return Err(Failure::usage(t!("describe-details-only")));
-    }
-    crate::members::finding::run(
-        app,
-        FindingCommand::Open(FindingOpen { name: name.parse()?, data_dir }),
-    )
-    .await
-}
-
-async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
+async fn one(client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
     let resource = if is_digest(kind) {
         let prefix: HashPrefix = name.parse().map_err(Failure::usage)?;
         by_prefix(client, kind, &prefix).await?
@@ -138,7 +109,7 @@ async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit,
     }
     print(&table.render())?;
     if kind == Kind::Evidence {
-        crate::members::evidence::review::show(app, client, Some(&name.parse()?)).await?;
+        evidence::review::show(client, Some(&name.parse()?)).await?;
     }
     Ok(Exit::Ok)
 }

@@ -7,7 +7,7 @@ use clap::Args;
 use clap_complete::ArgValueCandidates;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, Read, Watched, now, say};
+use verbund_client::{Client, Read, Watched, from_resource, now, say};
 use verbund_model::local::Month;
 use verbund_model::view::{Change as Happened, Kind, Resource};
 use verbund_model::{OrgName, WorkloadName};
@@ -24,15 +24,10 @@ use verbund_texts::t;
 use crate::app::App;
 use crate::cli::candidates;
 use crate::cli::warn_ignored;
-use crate::members::directive::{self, DirectiveCommand};
-use crate::members::evidence::{self, EvidenceCommand};
-use crate::members::finding::{self, FindingCommand};
-use crate::members::site::{self, SiteCommand};
+use crate::members::{directive, evidence, finding, site};
 use crate::output::Format;
 use crate::services::order;
-use crate::workloads::secret::{self, SecretCommand};
-use crate::workloads::ticket::{self, IncidentCommand};
-use crate::workloads::workload::{self, WorkloadCommand};
+use crate::workloads::{secret, ticket, workload};
 
 /// `get`
 #[derive(Args, Clone)]
@@ -65,22 +60,14 @@ pub struct Filter {
     pub to_rotate: bool,
 }
 
-/// `list`
-#[derive(Args, Clone)]
-pub struct List {
-    #[arg(value_name = "KIND", value_parser = values::kind, add = ArgValueCandidates::new(candidates::kinds))]
-    pub kind: Kind,
-    #[arg(long, value_name = "FIELD")]
-    pub sort_by: Option<String>,
-    #[arg(short = 'w', long)]
-    pub watch: bool,
-}
-
 pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
-    if get.name.is_none()
-        && !get.watch
-        && let Some(exit) = fuller_list(app, get.kind, &get.filter).await?
-    {
+    let is_list = get.name.is_none() && !get.watch;
+    if is_list {
+        check_filter(get.kind, &get.filter)?;
+    }
+
+    let client = app.client()?;
+    if is_list && let Some(exit) = fuller_list(app, &client, get.kind, &get.filter).await? {
         let view = match (get.filter.open, get.filter.to_rotate) {
             (true, _) => "--open",
             (_, true) => "--to-rotate",
@@ -99,7 +86,6 @@ pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
     }
     warn_of_list_options(&get);
 
-    let client = app.client()?;
     let name = get.name.map(|name| full_name(get.kind, &name, &get.filter));
     match (name, get.watch) {
         (name, true) => follow(app, &client, get.kind, name.as_deref()).await,
@@ -192,44 +178,39 @@ pub fn full_name(kind: Kind, name: &str, filter: &Filter) -> String {
     owner.map_or_else(|| name.to_owned(), |owner| format!("{owner}.{name}"))
 }
 
-/// Prints a list with more details than the resources have, if the options ask for one.
-async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Exit>, Failure> {
-    let workload = filter.workload.clone();
-    if filter.open && kind != Kind::Incident {
-        return Err(Failure::usage(t!(
-            "get-filter",
-            option = "--open",
-            kind = Kind::Incident.plural()
-        )));
+/// Fails if the filter has an option for another kind.
+fn check_filter(kind: Kind, filter: &Filter) -> Result<(), Failure> {
+    for (is_given, option, only) in [
+        (filter.open, "--open", Kind::Incident),
+        (filter.to_rotate, "--to-rotate", Kind::Secret),
+        (filter.month.is_some(), "--month", Kind::Statement),
+    ] {
+        if is_given && kind != only {
+            return Err(Failure::usage(t!("get-filter", option = option, kind = only.plural())));
+        }
     }
-    if filter.to_rotate && kind != Kind::Secret {
-        return Err(Failure::usage(t!(
-            "get-filter",
-            option = "--to-rotate",
-            kind = Kind::Secret.plural()
-        )));
-    }
-    if filter.month.is_some() && kind != Kind::Statement {
-        return Err(Failure::usage(t!(
-            "get-filter",
-            option = "--month",
-            kind = Kind::Statement.plural()
-        )));
-    }
+    Ok(())
+}
 
+/// Prints a list with more details than the resources have, if the options ask for one.
+async fn fuller_list(
+    app: &App,
+    client: &Client,
+    kind: Kind,
+    filter: &Filter,
+) -> Result<Option<Exit>, Failure> {
     let is_wide = app.output.is_wide() && filter.organisation.is_none();
+    let workload = filter.workload.as_ref();
     let exit = match kind {
-        Kind::Incident if filter.open => {
-            ticket::incident(app, IncidentCommand::List { workload, all: false }).await?
-        }
+        Kind::Incident if filter.open => ticket::open_incidents(app, client, workload).await?,
         Kind::Secret if is_wide || filter.to_rotate => {
-            secret::run(app, SecretCommand::List { workload, to_rotate: filter.to_rotate }).await?
+            secret::list(app, client, workload, filter.to_rotate).await?
         }
-        Kind::Site if is_wide => site::run(app, SiteCommand::List).await?,
-        Kind::Workload if is_wide => workload::run(app, WorkloadCommand::List).await?,
-        Kind::Finding if is_wide => finding::run(app, FindingCommand::List).await?,
-        Kind::Directive if is_wide => directive::run(app, DirectiveCommand::List).await?,
-        Kind::Evidence if is_wide => evidence::run(app, EvidenceCommand::List).await?,
+        Kind::Site if is_wide => site::list(app, client).await?,
+        Kind::Workload if is_wide => workload::list(client).await?,
+        Kind::Finding if is_wide => finding::list(app, client).await?,
+        Kind::Directive if is_wide => directive::list(client).await?,
+        Kind::Evidence if is_wide => evidence::list(app, client).await?,
         _ => return Ok(None),
     };
     Ok(Some(exit))
@@ -278,16 +259,6 @@ async fn keep(
     Ok(())
 }
 
-pub async fn list(app: &App, list: List) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    if list.watch {
-        return follow(app, &client, list.kind, None).await;
-    }
-    let fields = shown_fields(app, list.kind, list.sort_by.as_deref());
-    let read = client.list_some(list.kind, "", &fields).await?;
-    print_sorted(app, &client, list.kind, read, list.sort_by.as_deref()).await
-}
-
 /// Prints all resources of a kind.
 pub async fn print_list(app: &App, client: &Client, kind: Kind) -> Result<Exit, Failure> {
     let read = client.list_some(kind, "", &shown_fields(app, kind, None)).await?;
@@ -317,7 +288,7 @@ async fn print_sorted(
     app.output.resources(&read.value, read.index)?;
 
     if kind == Kind::Secret && app.output.format() == Format::Table {
-        let secrets: Vec<_> = read.value.iter().flat_map(verbund_client::from_resource).collect();
+        let secrets = read.value.iter().map(from_resource).collect::<Result<Vec<_>, _>>()?;
         verbund_operations::workloads::files::explain_copies(&secrets)
             .iter()
             .for_each(|text| say(text));
@@ -333,7 +304,7 @@ async fn complete(
     resources: &mut [Resource],
     age: Option<u64>,
 ) -> Result<(), Failure> {
-    note_silence(client, kind, resources).await;
+    note_silence(client, kind, resources).await?;
     let now = now().saturating_sub(age.unwrap_or(0));
     resources
         .iter_mut()
@@ -343,30 +314,29 @@ async fn complete(
 
 /// Marks sites, clusters, workloads and placements that do not answer. The state contains only
 /// their last report.
-async fn note_silence(client: &Client, kind: Kind, resources: &mut [Resource]) {
+async fn note_silence(
+    client: &Client,
+    kind: Kind,
+    resources: &mut [Resource],
+) -> Result<(), Failure> {
     if resources.is_empty()
         || !matches!(kind, Kind::Site | Kind::Cluster | Kind::Workload | Kind::Placement)
     {
-        return;
+        return Ok(());
     }
-    let silences = Silences::ask(client).await;
+    let silences = Silences::ask(client).await?;
     let placements =
-        if kind == Kind::Workload { client.all(Kind::Placement).await } else { Ok(Vec::new()) };
-    let placements =
-        placements.unwrap_or_default().into_iter().map(|one| (one.metadata.name.clone(), one));
+        if kind == Kind::Workload { client.all(Kind::Placement).await? } else { Vec::new() };
+    let placements = placements.into_iter().map(|one| (one.metadata.name.clone(), one));
     let placements: BTreeMap<String, Arc<Resource>> = placements.collect();
     resources
         .iter_mut()
         .for_each(|resource| silences.note(resource, |name| placements.get(name).cloned()));
+    Ok(())
 }
 
 /// Prints one resource.
-pub async fn print_one(
-    app: &App,
-    client: &Client,
-    kind: Kind,
-    name: &str,
-) -> Result<Exit, Failure> {
+async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
     let Some(mut read) = client.get(kind, name).await? else {
         return Err(missing(client, kind, name).await);
     };

@@ -17,13 +17,6 @@ pub struct Retry {
     pub file: PathBuf,
 }
 
-/// `resume FILE`, the name of `retry` in earlier releases.
-#[derive(Args)]
-pub struct ResumeFile {
-    #[arg(value_name = "FILE", hide = true)]
-    pub file: PathBuf,
-}
-
 /// Sends exactly the same envelope again, because its outcome was unknown.
 pub async fn run(app: &App, file: &Path) -> Result<Exit, Failure> {
     let pending = Pending::read(file)?;

@@ -30,7 +30,6 @@ use super::ceremony::KeysCeremony;
 use super::init::KeysInit;
 use crate::app::App;
 use crate::cli::SiteDirectory;
-use crate::workloads::agent::AgentCommand;
 
 /// What a key is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -101,7 +100,7 @@ impl KeysCommand {
 pub async fn run(app: &App, command: KeysCommand) -> Result<Exit, Failure> {
     match command {
         KeysCommand::New { kind: KeyKind::Agent, out: Some(out), .. } => {
-            crate::workloads::agent::run(app, AgentCommand::Init { data_dir: out }).await
+            crate::workloads::agent::create_key(app, &out)
         }
         KeysCommand::New { kind: KeyKind::Agent, .. } => {
             Err(Failure::usage(t!("keys-agent-in-file")))

@@ -36,7 +36,7 @@ pub async fn check_network(
     matches: &ArgMatches,
 ) -> Result<Exit, Failure> {
     let config = gather_said(app, &file, matches)?.config;
-    check(app, &config, &Peers::read(app.client().ok().as_deref(), &config).await?).await
+    check(app, &config, &Peers::read(app.client_if_any()?.as_deref(), &config).await?).await
 }
 
 pub async fn firewall_rules(
@@ -45,7 +45,7 @@ pub async fn firewall_rules(
     matches: &ArgMatches,
 ) -> Result<Exit, Failure> {
     let config = gather_said(app, &file, matches)?.config;
-    let peers = Peers::read(app.client().ok().as_deref(), &config).await?;
+    let peers = Peers::read(app.client_if_any()?.as_deref(), &config).await?;
     say(&t!("network-source", source = peers.source.as_str()));
     // Output for programs does not depend on the language.
     let connections = matrix(&config, &peers, Lang::En);

@@ -8,7 +8,7 @@ use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use monitoring::Stage;
 use tokio::runtime::{Handle, Runtime};
 use tokio::task::JoinSet;
@@ -30,15 +30,6 @@ use verbund_texts::t;
 use verbund_tls::Dialer;
 
 use crate::app::App;
-
-/// `agent`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum AgentCommand {
-    Init {
-        #[arg(long, value_name = "DIR")]
-        data_dir: PathBuf,
-    },
-}
 
 /// `cluster agent`
 #[derive(Args)]
@@ -124,17 +115,14 @@ fn copiers(text: &str) -> Result<Copiers, String> {
     copiers.check().map(|()| copiers)
 }
 
-pub async fn run(app: &App, command: AgentCommand) -> Result<Exit, Failure> {
-    match command {
-        AgentCommand::Init { data_dir } => {
-            let key = cluster::key(&std::path::absolute(data_dir)?, |what| {
-                Ok(app.passphrase().obtain(what, Asking::New)?)
-            })?;
-            let value = serde_json::json!({ "key": key.to_string() });
-            app.output.value(&value, || format!("{key}\n"))?;
-            Ok(Exit::Ok)
-        }
-    }
+/// Creates an agent's key in a directory, and prints its public half.
+pub fn create_key(app: &App, directory: &Path) -> Result<Exit, Failure> {
+    let key = cluster::key(&std::path::absolute(directory)?, |what| {
+        Ok(app.passphrase().obtain(what, Asking::New)?)
+    })?;
+    let value = serde_json::json!({ "key": key.to_string() });
+    app.output.value(&value, || format!("{key}\n"))?;
+    Ok(Exit::Ok)
 }
 
 /// Runs until SIGTERM or SIGINT, or until another agent of the cluster replaces this one.

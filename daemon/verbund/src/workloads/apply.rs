@@ -17,6 +17,7 @@ use verbund_operations::action::Loss;
 use verbund_operations::documents::document::{self, Access, Origin};
 use verbund_operations::documents::duration::Span;
 use verbund_operations::shell::quoted;
+use verbund_operations::unread;
 use verbund_operations::workloads::apply::{
     self, Applied, FileDocument, How, Renew, RequestedChanges, Sealing, in_files,
 };
@@ -194,7 +195,9 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     )?;
 
     let names = applied.iter().map(|(name, _)| name.clone()).collect();
-    say_unplaced(&client, &names).await;
+    // The documents are applied, so a failed read is only a warning.
+    let advised =
+        say_unplaced(&client, &names).await.inspect_err(|failure| say(&unread::text(failure)));
     unfit_standbys(&client, names).await.iter().for_each(|text| say(text));
 
     if let Some(pace) = pace {
@@ -211,6 +214,9 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
             };
             (format!("{}/{}", Kind::Workload.plural(), one.name), word, result)
         }))?;
+    }
+    if advised.is_err() && report.exit == Exit::Ok {
+        report.exit = Exit::Warnings;
     }
     report.end()
 }
@@ -272,18 +278,15 @@ async fn follow(
 }
 
 /// Names the workloads for which a cluster is missing. Reads once, however many were applied.
-async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
-    let placements: Result<Vec<Placement>, Failure> = match applied.first() {
-        None => return,
-        Some(only) if applied.len() == 1 => {
-            placing::placement(client, only).await.map(Vec::from_iter)
-        }
+async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) -> Result<(), Failure> {
+    let placements: Vec<Placement> = match applied.first() {
+        None => return Ok(()),
+        Some(only) if applied.len() == 1 => Vec::from_iter(placing::placement(client, only).await?),
         Some(_) => {
-            let read = client.list_some(Kind::Placement, "status.waiting!=null", &[]).await;
-            read.and_then(|read| read.value.iter().map(from_resource).collect())
+            let read = client.list_some(Kind::Placement, "status.waiting!=null", &[]).await?;
+            read.value.iter().map(from_resource).collect::<Result<_, _>>()?
         }
     };
-    let placements = placements.unwrap_or_default();
 
     let is_unplaced = |one: &&Placement| {
         (one.waiting == Some(Waiting::NotPlaceable) || placing::stops_without_successor(one))
@@ -299,6 +302,7 @@ async fn say_unplaced(client: &Client, applied: &BTreeSet<WorkloadName>) {
             count => say(&t!("status-placing-partly", workload = workload, count = count)),
         }
     }
+    Ok(())
 }
 
 /// Returns the federation's clusters if there is a chart to render for them. Returns none without a
@@ -307,7 +311,7 @@ pub async fn clusters(app: &App, documents: &[FileDocument]) -> Result<Vec<Clust
     if !documents.iter().any(|one| document::charts(&one.value["spec"]).any(Value::is_object)) {
         return Ok(Vec::new());
     }
-    let Ok(client) = app.client() else { return Ok(Vec::new()) };
+    let Some(client) = app.client_if_any()? else { return Ok(Vec::new()) };
     read_all(&client, Kind::Cluster).await
 }
 

@@ -1,10 +1,9 @@
-//! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`:
+//! `verbund describe cluster`, `verbund cluster cordon` and `uncordon`:
 //! clusters with the measurements of their agents and their copies of workloads.
 
 use std::net::IpAddr;
 
 use clap::{Args, Subcommand};
-use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
@@ -13,9 +12,9 @@ use verbund_model::resource::{Cluster, CopyRole, Lease, Network, Placement};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::documents::values;
 use verbund_operations::resource::missing;
-use verbund_operations::workloads::cluster::{cordon, remove, set_addresses};
+use verbund_operations::workloads::cluster::{cordon, set_addresses};
 use verbund_operations::workloads::placing;
-use verbund_operations::workloads::silence::{self, Silences};
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 use verbund_view::Table;
 use verbund_view::clusters::facts;
@@ -23,34 +22,18 @@ use verbund_view::clusters::facts;
 use super::cluster_add::{ClusterAdd, ClusterEnrol};
 use super::drain::{ClusterDrain, ClusterUncordon};
 use crate::app::App;
-use crate::cli::Confirm;
-use crate::resources::get::print_list;
 
 /// `cluster`
 #[derive(Subcommand)]
 pub enum ClusterCommand {
     Add(Box<ClusterAdd>),
     Enrol(ClusterEnrol),
-    #[command(hide = true)]
-    List,
-    #[command(hide = true)]
-    Show {
-        #[arg(value_name = "CLUSTER")]
-        name: ClusterName,
-    },
     Cordon {
         #[arg(value_name = "CLUSTER")]
         name: ClusterName,
     },
     Drain(ClusterDrain),
     Uncordon(ClusterUncordon),
-    #[command(hide = true)]
-    Remove {
-        #[arg(value_name = "CLUSTER")]
-        name: ClusterName,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
 }
 
 pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
@@ -58,15 +41,9 @@ pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
     match command {
         ClusterCommand::Add(add) => super::cluster_add::run(app, *add).await,
         ClusterCommand::Enrol(enrol) => super::cluster_add::enrol(app, enrol).await,
-        ClusterCommand::List => print_list(app, &client, Kind::Cluster).await,
-        ClusterCommand::Show { name } => show(app, &client, &name).await,
         ClusterCommand::Cordon { name } => app.change(&client, cordon(name, true)).await,
         ClusterCommand::Drain(drain) => super::drain::run(app, drain).await,
         ClusterCommand::Uncordon(uncordon) => super::drain::uncordon(app, uncordon).await,
-        ClusterCommand::Remove { name, confirm } => {
-            app.confirm(&t!("confirm-remove-cluster", cluster = name.to_string()), confirm.yes)?;
-            app.change(&client, remove(name)).await
-        }
     }
 }
 
@@ -83,7 +60,7 @@ pub async fn update_cluster(app: &App, args: UpdateCluster) -> Result<Exit, Fail
     app.change(&*app.client()?, set_addresses(args.name, args.address)).await
 }
 
-async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Failure> {
+pub async fn show(client: &Client, name: &ClusterName) -> Result<Exit, Failure> {
     let Some(read) = client.get(Kind::Cluster, name.as_str()).await? else {
         return Err(missing(client, Kind::Cluster, name.as_str()).await);
     };
@@ -99,13 +76,8 @@ async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Fa
         }
     }
 
-    let held: Vec<_> = copies.iter().map(|placement| &placement.workload).collect();
-    let silences = Silences::ask(client).await;
-    let silence = silences.of_cluster(name).map(silence::value);
-    let value =
-        json!({ "resource": resource, "lease": lease, "workloads": held, "silence": silence });
-    let text = screen(&resource, lease.as_ref(), &copies, &silences)?;
-    app.output.value(&value, || text)?;
+    let silences = Silences::ask(client).await?;
+    crate::output::print(&screen(&resource, lease.as_ref(), &copies, &silences)?)?;
     Ok(Exit::Ok)
 }
 

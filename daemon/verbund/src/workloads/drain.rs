@@ -11,6 +11,7 @@ use verbund_client::say;
 use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::action::Loss;
+use verbund_operations::unread;
 use verbund_operations::workloads::cluster::cordon;
 use verbund_operations::workloads::drain::{
     self, Agreement, CopyMove, Drain, bring_back, ended, moved_away, put_all_back,
@@ -52,7 +53,7 @@ pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
     let mut agreement = agreement(&args.urgency, &args.agreed);
     let planned = drain::preview(&client, &args.name, &agreement).await?;
 
-    let silences = Silences::ask(&client).await;
+    let silences = Silences::ask(&client).await?;
     if let Some(silence) = silences.of_cluster(&args.name) {
         say(&t!("drain-silent", cluster = args.name.to_string(), why = silence::text(silence)));
     }
@@ -87,9 +88,13 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     let client = app.client()?;
     let name = args.name.to_string();
     let away = match moved_away(&client, &args.name).await {
-        Err(failure) if args.bring_back => return Err(failure),
         // Uncordoning does not depend on this list.
-        away => away.unwrap_or_default(),
+        Err(failure) if !args.bring_back && !args.agreed.dry_run => {
+            say(&unread::text(&failure));
+            app.change(&client, cordon(args.name, false)).await?;
+            return Ok(Exit::Warnings);
+        }
+        away => away?,
     };
 
     if !away.is_empty() {

@@ -94,30 +94,11 @@ pub struct Move {
     pub agreed: Agreed,
 }
 
-/// `failback`
-#[derive(Args, Clone)]
-pub struct Failback {
-    #[arg(value_name = "WORKLOAD")]
-    pub workload: WorkloadName,
-    #[command(flatten)]
-    pub urgency: Urgency,
-    #[command(flatten)]
-    pub follow: Follow,
-    #[command(flatten)]
-    pub agreed: Agreed,
-}
-
 pub async fn run(app: &App, args: Move) -> Result<Exit, Failure> {
     let how = if args.to.is_some() { How::Relocate } else { How::Failback };
     let (emergency, kept_files) = (args.urgency.emergency(), args.kept_files);
     let request = Request { workload: args.workload, how, to: args.to, emergency, kept_files };
     carry_out(app, &*app.client()?, request, &args.agreed, &args.follow).await
-}
-
-pub async fn failback(app: &App, args: Failback) -> Result<Exit, Failure> {
-    let Failback { workload, urgency, follow, agreed } = args;
-    run(app, Move { workload, to: None, back: true, kept_files: false, urgency, follow, agreed })
-        .await
 }
 
 pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
@@ -254,7 +235,7 @@ pub fn agree(
     agreed: &Agreed,
 ) -> Result<Vec<Loss>, Failure> {
     // Empty volumes have a question of their own. The answer or `--yes` accepts the loss of the
-    // standby, because scripts of earlier releases have no flag for it.
+    // standby, which the preview has shown. No data is lost with it.
     let accepted = [agreed.accept.as_slice(), &[Loss::NoStandby]].concat();
     let losses =
         preview.with_missing_volumes(&accepted).map_err(|error| error.explain(not_accepted))?;

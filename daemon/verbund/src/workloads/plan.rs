@@ -25,7 +25,7 @@ use verbund_view::placements::difference;
 use verbund_view::{Paint, Tone, clean_line, rules};
 
 use super::apply::{Prune, SecretsAmong};
-use super::workload::{Render, WorkloadCommand};
+use super::workload::{Render, render};
 use crate::app::App;
 
 /// The number of workloads that are planned at the same time, unless API servers are asked.
@@ -53,7 +53,7 @@ pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
         return draft::run(app, plan.draft, plan.of).await;
     }
     if plan.render {
-        return super::workload::run(app, WorkloadCommand::Render(plan.of)).await;
+        return render(app, &plan.of).await;
     }
 
     let requested =
@@ -215,8 +215,7 @@ fn screen(one: &Planned, paint: Paint) -> String {
         let line = clean_line(&format!("{}: {}", gap.subject.label(), gap.text()));
         text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
     }
-    let is_explained = !dry.plan.report.clusters.is_empty();
-    if is_explained {
+    if !dry.plan.report.clusters.is_empty() {
         text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
     }
 
@@ -236,11 +235,6 @@ fn screen(one: &Planned, paint: Paint) -> String {
         text +=
             &format!("  {}\n", paint.paint(Tone::Warning, &t!("rules-plan", clusters = clusters)));
         text += &rules::lines(report, report.results.iter(), paint);
-    }
-
-    // An older daemon gives no reasons.
-    if not_placeable(dry) && !is_explained {
-        text += &format!("  {}\n", t!("plan-why", workload = name));
     }
     text
 }

@@ -20,7 +20,7 @@ use verbund_operations::members::former::Former;
 use verbund_operations::resource::none;
 use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::outline::{Needs, Source};
-use verbund_operations::workloads::secret::{delete, sites};
+use verbund_operations::workloads::secret::sites;
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 use verbund_view::checklist::copy_replacement;
@@ -28,37 +28,13 @@ use verbund_view::secrets::fingerprint;
 
 use self::seal::{SecretReseal, SecretSet};
 use crate::app::App;
-use crate::cli::Confirm;
 use crate::output::{Format, print};
 
 /// `secret`
 #[derive(Subcommand)]
 pub enum SecretCommand {
     Set(SecretSet),
-    #[command(hide = true)]
-    List {
-        #[arg(long, value_name = "WORKLOAD")]
-        workload: Option<WorkloadName>,
-        #[arg(long)]
-        to_rotate: bool,
-    },
-    #[command(hide = true)]
-    Show {
-        #[arg(value_name = "SECRET")]
-        name: SecretName,
-        #[arg(long, value_name = "WORKLOAD")]
-        workload: WorkloadName,
-    },
     Reseal(SecretReseal),
-    #[command(hide = true)]
-    Delete {
-        #[arg(value_name = "SECRET")]
-        name: SecretName,
-        #[arg(long, value_name = "WORKLOAD")]
-        workload: WorkloadName,
-        #[command(flatten)]
-        confirm: Confirm,
-    },
 }
 
 pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
@@ -69,15 +45,6 @@ pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
             Some(directory) => seal::at_site(app, &client, &reseal, &directory).await,
             None => seal::reseal(app, &client, reseal).await,
         },
-        SecretCommand::List { workload, to_rotate } => {
-            list(app, &client, workload.as_ref(), to_rotate).await
-        }
-        SecretCommand::Show { name, workload } => show(app, &client, &workload, &name).await,
-        SecretCommand::Delete { name, workload, confirm } => {
-            let what = format!("secrets/{workload}.{name}");
-            app.confirm(&t!("confirm-delete", what = what), confirm.yes)?;
-            app.change(&client, delete(workload, name)).await
-        }
     }
 }
 
@@ -130,7 +97,7 @@ async fn taken(client: &Client, former: &Former) -> Result<BTreeSet<WorkloadName
 
 /// Lists all secrets, or only those that excluded members know. Returns a failed check if there are
 /// any of the latter.
-async fn list(
+pub async fn list(
     app: &App,
     client: &Client,
     workload: Option<&WorkloadName>,
@@ -189,21 +156,21 @@ async fn advise(client: &Client, rows: &[Exposure]) -> Result<(), Failure> {
     }
     let is_given = |secret: &SealedSecret| {
         let workload = workloads.iter().find(|one| one.metadata.name == secret.workload.as_str());
-        let needs = workload.and_then(|one| Needs::parse(one).ok());
-        needs.is_some_and(|needs| needs.source(&secret.name) == Source::Given)
+        let needs = workload.map(|one| Needs::parse(one)).transpose()?;
+        Ok::<_, Failure>(needs.is_some_and(|needs| needs.source(&secret.name) == Source::Given))
     };
 
     let (mut others, mut renewals) = (Vec::new(), BTreeSet::new());
     for row in rows.iter().filter(|row| row.is_known()) {
         let order = orders.iter().find(|order| order.name == row.secret.workload);
-        match order.filter(|_| !row.orphaned && is_given(&row.secret)) {
-            Some(order) => drop(renewals.insert(t!(
+        match order {
+            Some(order) if !row.orphaned && is_given(&row.secret)? => drop(renewals.insert(t!(
                 "secret-rotate-order",
                 order = order.name.as_str(),
                 customer = order.customer.as_str(),
                 command = renewal(order)
             ))),
-            None => others.push(row),
+            _ => others.push(row),
         }
     }
     to_do(&others).iter().chain(&renewals).for_each(|text| say(text));
@@ -258,8 +225,7 @@ fn table(rows: &[Exposure]) -> Table {
     table
 }
 
-async fn show(
-    app: &App,
+pub async fn show(
     client: &Client,
     workload: &WorkloadName,
     name: &SecretName,
@@ -268,10 +234,6 @@ async fn show(
     let Some(read) = client.get(Kind::Secret, &full).await? else {
         return Err(none(Kind::Secret, &full));
     };
-    if app.output.format() != Format::Table {
-        app.output.resource(&read.value)?;
-        return Ok(Exit::Ok);
-    }
 
     let former = Former::read(client).await?;
     let exposure =

@@ -1,7 +1,7 @@
 //! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under
 //! which workloads move, and incidents.
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, ValueEnum};
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -14,55 +14,6 @@ use verbund_texts::t;
 
 use crate::app::App;
 use crate::output::Format;
-use crate::resources::get::print_one;
-
-/// `change`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum ChangeCommand {
-    List {
-        #[arg(long, value_name = "WORKLOAD")]
-        workload: Option<WorkloadName>,
-    },
-    Show {
-        #[arg(value_name = "CHANGE")]
-        name: TicketName,
-    },
-}
-
-/// `incident`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum IncidentCommand {
-    List {
-        #[arg(long, value_name = "WORKLOAD")]
-        workload: Option<WorkloadName>,
-        #[arg(long)]
-        all: bool,
-    },
-    Show {
-        #[arg(value_name = "INCIDENT")]
-        name: TicketName,
-    },
-}
-
-pub async fn change(app: &App, command: ChangeCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        ChangeCommand::List { workload } => list(app, &client, Kind::Change, workload, None).await,
-        ChangeCommand::Show { name } => print_one(app, &client, Kind::Change, name.as_str()).await,
-    }
-}
-
-pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failure> {
-    let client = app.client()?;
-    match command {
-        IncidentCommand::List { workload, all } => {
-            list(app, &client, Kind::Incident, workload, (!all).then_some(OPEN_INCIDENTS)).await
-        }
-        IncidentCommand::Show { name } => {
-            print_one(app, &client, Kind::Incident, name.as_str()).await
-        }
-    }
-}
 
 /// `close change`
 #[derive(Args)]
@@ -160,18 +111,16 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
     app.change(&client, report).await
 }
 
-async fn list(
+/// Lists the open incidents, with the decisions that they wait for.
+pub async fn open_incidents(
     app: &App,
     client: &Client,
-    kind: Kind,
-    workload: Option<WorkloadName>,
-    condition: Option<&str>,
+    workload: Option<&WorkloadName>,
 ) -> Result<Exit, Failure> {
-    let own = workload.map(|name| format!("spec.workload={name}"));
-    let selector: Vec<&str> = own.as_deref().into_iter().chain(condition).collect();
-    let read = client.list_some(kind, &selector.join(","), &[]).await?;
+    let own = workload.map(|name| format!("spec.workload={name},")).unwrap_or_default();
+    let read = client.list_some(Kind::Incident, &(own + OPEN_INCIDENTS), &[]).await?;
     if read.value.is_empty() && app.output.format() == Format::Table {
-        say(&t!("resource-empty", kind = kind.plural()));
+        say(&t!("resource-empty", kind = Kind::Incident.plural()));
         return Ok(Exit::Ok);
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -36,9 +36,8 @@ use super::apply::Files;
 use super::{data, progress};
 use crate::app::App;
 use crate::cli::{Confirm, losses};
-use crate::output::Format;
 
-/// `workload render`
+/// The documents that `plan` reads.
 #[derive(Args, Clone)]
 pub struct Render {
     #[command(flatten)]
@@ -53,40 +52,6 @@ impl Render {
     /// Returns the option that `apply` needs to read the same files, after a space.
     pub fn accepted(&self) -> &'static str {
         if self.accept.contains(&Loss::PlainValues) { " --accept plain-values" } else { "" }
-    }
-}
-
-/// `workload`: hidden commands of earlier releases.
-#[derive(Subcommand)]
-pub enum WorkloadCommand {
-    List,
-    Show {
-        #[arg(value_name = "WORKLOAD")]
-        name: WorkloadName,
-        #[arg(short = 'w', long)]
-        watch: bool,
-    },
-    Render(Render),
-}
-
-pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
-    match command {
-        WorkloadCommand::Render(of) => render(app, &of).await,
-        WorkloadCommand::List => {
-            let client = app.client()?;
-            list(app, &client).await
-        }
-        WorkloadCommand::Show { name, watch: false } => {
-            let client = app.client()?;
-            show(app, &client, &name).await
-        }
-        WorkloadCommand::Show { name, watch: true } => {
-            let client = app.client()?;
-            if client.get(Kind::Placement, name.as_str()).await?.is_none() {
-                return Err(none(Kind::Placement, name.as_str()));
-            }
-            progress::follow(app, &client, &name, None, Goal::Moved, None).await
-        }
     }
 }
 
@@ -128,7 +93,7 @@ pub async fn describe_standby(app: &App, args: DescribeStandby) -> Result<Exit, 
 pub struct UpdateWorkload {
     #[arg(value_name = "WORKLOAD")]
     pub name: WorkloadName,
-    #[arg(long = "org", alias = "to", value_name = "ORG")]
+    #[arg(long = "org", value_name = "ORG")]
     pub organisation: OrgName,
     #[command(flatten)]
     pub confirm: Confirm,
@@ -154,7 +119,7 @@ pub async fn update_workload(app: &App, args: UpdateWorkload) -> Result<Exit, Fa
 
 /// Prints workloads as they would be applied, with all manifests. Asks the federation only for the
 /// versions of its clusters, if there is a chart.
-async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
+pub async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
     let documents = apply::in_files(&of.files.files, of.files.recursive)?;
     // Rendering also works without the federation.
     let clusters = super::apply::clusters(app, &documents).await.unwrap_or_else(|failure| {
@@ -189,18 +154,14 @@ async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// Lists all workloads. The text output also shows where they run.
-async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
-    if app.output.format() != Format::Table {
-        return crate::resources::get::print_list(app, client, Kind::Workload).await;
-    }
-
+/// Lists all workloads, and where they run.
+pub async fn list(client: &Client) -> Result<Exit, Failure> {
     let shown = ["organisation", "mode", "priority"];
     let workloads = client.list_some(Kind::Workload, "", &shown).await?.value;
     let placements: Vec<Placement> = read_all(client, Kind::Placement).await?;
     let placements: BTreeMap<_, _> =
         placements.iter().map(|one| (one.workload.as_str(), one)).collect();
-    let silences = Silences::ask(client).await;
+    let silences = Silences::ask(client).await?;
     if workloads.is_empty() {
         say(&t!("resource-empty", kind = Kind::Workload.plural()));
         return Ok(Exit::Ok);
@@ -232,12 +193,19 @@ async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
+/// Follows the placement of a workload until no move is under way.
+pub async fn watch(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
+    if client.get(Kind::Placement, name.as_str()).await?.is_none() {
+        return Err(none(Kind::Placement, name.as_str()));
+    }
+    progress::follow(app, client, name, None, Goal::Moved, None).await
+}
+
+pub async fn show(client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
     let Some(read) = client.get(Kind::Workload, name.as_str()).await? else {
-        return show_deleted(app, client, name).await;
+        return show_deleted(client, name).await;
     };
-    let resource = read.value;
-    let stored: Workload = from_resource(&resource)?;
+    let stored: Workload = from_resource(&read.value)?;
     let mut placement = placing::placement(client, name).await?;
     if let Some(placement) = placement.as_mut().filter(|_| stored.spec.bundle().is_some()) {
         rollout::add_reasons(client, placement).await;
@@ -251,6 +219,7 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         None => Vec::new(),
     };
     let (found, reported) = tokio::join!(everywhere(client, name), kept::rows_of(client, name));
+    let reported = reported?;
 
     let outages = outage::of_workload(client, name).await?;
 
@@ -264,21 +233,17 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         advice.extend(lacking::of_workload(client, name).await.into_iter().map(|line| line + "\n"));
     }
 
-    let value = json!({
-        "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
-        "data": found.as_ref().ok(), "lastOutage": outages.first(),
-    });
     let text = screen(
         (&stored, &opened),
         placement.as_ref(),
-        &Silences::ask(client).await,
+        &Silences::ask(client).await?,
         &stopping,
         &incidents,
     ) + &advice
         + &data::screen(name, &found, &reported)
         + &local
         + &outages.first().map(last_outage).unwrap_or_default();
-    app.output.value(&value, || text)?;
+    crate::output::print(&text)?;
     Ok(Exit::Ok)
 }
 
@@ -291,13 +256,11 @@ fn last_outage(report: &outage::Report) -> String {
 
 /// Shows the data that a deleted workload has left. The exit code remains that for a missing
 /// workload, because scripts wait for it.
-async fn show_deleted(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
+async fn show_deleted(client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
     let missing = none(Kind::Workload, name.as_str());
-    if app.output.format() != Format::Table {
-        return Err(missing);
-    }
 
     let (found, reported) = tokio::join!(everywhere(client, name), kept::rows_of(client, name));
+    let reported = reported?;
     let mut answers = found.iter().flatten().flat_map(|copy| copy.found.iter().flatten());
     if reported.is_empty() && answers.all(|data| data.objects.is_empty()) {
         return Err(missing);

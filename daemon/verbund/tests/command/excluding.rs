@@ -49,7 +49,7 @@ fn only_coordinator_excludes_with_one_command() {
     let value = said.json();
     assert!(value["file"] == "sued.json" && value["submission"]["enforced"][0]["site"] == "nord");
 
-    // Scripts of earlier releases submit it themselves.
+    // Submitting it again is harmless.
     let said = run(&cli, "submit sued.json").expect(0);
     assert!(said.err.contains("already in force"), "{}", said.all());
 }

@@ -67,16 +67,13 @@ fn printed_command_applies_several_workloads(scene: &Scene) {
     scene.run("anna", &command).expect(1);
     has(&scene.run("anna", &printed(" --prune alt-*")).expect(0), &["updated", "deleted"]);
 
-    // Earlier releases printed the workload's own id, also beside other documents.
+    // Programs find the id in JSON, also beside other documents.
     let site = scene.document("Site", "nord", &json!({ "land": "DE-SH" }));
-    for (cpu, field) in [(11, "plan"), (12, "planOfFiles")] {
-        let files = format!("-f {} -f {site}", write("vorne", cpu));
-        let plan = scene.run("anna", &format!("plan {files} -o json")).expect(5).json();
-        scene
-            .run("anna", &format!("apply {files} --plan {}", plan[0][field].as_str().unwrap()))
-            .expect(0);
-        assert_eq!(stored(scene, "vorne")["requirements"]["amounts"]["cpuMillis"], cpu * 1_000);
-    }
+    let files = format!("-f {} -f {site}", write("vorne", 12));
+    let plan = scene.run("anna", &format!("plan {files} -o json")).expect(5).json();
+    let id = plan[0]["planOfFiles"].as_str().unwrap();
+    scene.run("anna", &format!("apply {files} --plan {id}")).expect(0);
+    assert_eq!(stored(scene, "vorne")["requirements"]["amounts"]["cpuMillis"], 12_000);
 }
 
 fn wrong_amounts_are_named(scene: &Scene) {

@@ -85,7 +85,6 @@ fn renamed_claim(scene: &Scene, nord: &TestCluster) {
     for (command, code) in [("plan", 5), ("apply --wait", 0)] {
         let said = run(scene, command, &renamed).expect(code);
         says(&said, &["PersistentVolumeClaim old leaves", "verbund delete data fach"]);
-        assert!(!said.all().contains("earlier release"), "{}", said.all());
     }
     assert_eq!(claims(nord), ["made-1", "new", "old"]);
 }

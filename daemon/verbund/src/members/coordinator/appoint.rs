@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::{Args, Subcommand};
+use clap::Args;
 use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -24,34 +24,6 @@ use crate::cli::{Confirm, SiteDirectory};
 
 /// Maximum size of an appointment's file, in bytes.
 const MAX_FILE: u64 = 64 * 1024;
-
-/// `coordinator appoint`
-#[derive(Subcommand)]
-pub enum AppointCommand {
-    #[command(hide = true)]
-    Submit {
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-    },
-    #[command(hide = true)]
-    Withdraw {
-        #[arg(value_name = "HASH")]
-        hash: HashPrefix,
-        #[arg(long, value_name = "SITE")]
-        site: SiteName,
-    },
-}
-
-pub async fn run(app: &App, command: AppointCommand) -> Result<Exit, Failure> {
-    match command {
-        AppointCommand::Submit { file } => {
-            submit(app, &file, &read_argument(&file, MAX_FILE)?).await
-        }
-        AppointCommand::Withdraw { hash, site } => {
-            reject_appointment(app, RejectAppointment { hash, site: Some(site) }).await
-        }
-    }
-}
 
 /// `approve appointment`
 #[derive(Args)]

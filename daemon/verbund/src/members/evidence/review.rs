@@ -13,7 +13,6 @@ use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::output::Format;
 
 /// Shows the evidence, asks for confirmation, and accepts or rejects it.
 pub async fn decide(
@@ -41,10 +40,9 @@ pub async fn decide(
 
 /// Prints the coordinators' decisions about evidence as text. Programs read them as resources of
 /// their own kind.
-pub async fn show(app: &App, client: &Client, only: Option<&EvidenceName>) -> Result<(), Failure> {
-    // An older daemon does not know this kind.
-    let reviews = client.list_stale(Kind::EvidenceReview).await.unwrap_or_default();
-    if reviews.is_empty() || app.output.format() != Format::Table {
+pub async fn show(client: &Client, only: Option<&EvidenceName>) -> Result<(), Failure> {
+    let reviews = client.list_stale(Kind::EvidenceReview).await?;
+    if reviews.is_empty() {
         return Ok(());
     }
     let mut table = Table::new(vec![t!("column-name"), t!("column-reviewed"), t!("column-reason")]);

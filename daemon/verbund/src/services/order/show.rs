@@ -23,12 +23,13 @@ use crate::output::print_bytes;
 /// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the
 /// reader lacks them.
 async fn keys(client: &Client, order: &Order) -> Option<OrderKeys> {
-    client
-        .own_organisation()
-        .await
-        .filter(|own| [&order.customer, &order.provider].contains(&own))?;
-    let opened = OrderKeys::open(client).await;
-    opened.inspect_err(|failure| say(&t!("order-stays-sealed", reason = failure.problem()))).ok()
+    let own = client.own_organisation().await.inspect_err(say_sealed).ok()?;
+    own.filter(|own| [&order.customer, &order.provider].contains(&own))?;
+    OrderKeys::open(client).await.inspect_err(say_sealed).ok()
+}
+
+fn say_sealed(failure: &Failure) {
+    say(&t!("order-stays-sealed", reason = failure.problem()));
 }
 
 /// Replaces the sealed parts of an order by their content, if the reader can open them.
@@ -155,7 +156,7 @@ pub async fn print_csv(client: &Client, resources: &[Resource]) -> Result<(), Fa
     // The order key needs the passphrase, and scripts that only read do not have one.
     let mut requests = Requests::new();
     if client.can_sign_unattended()
-        && let Ok(keys) = OrderKeys::open(client).await
+        && let Ok(keys) = OrderKeys::open(client).await.inspect_err(say_sealed)
     {
         let named: BTreeSet<&OrderName> = statements.iter().map(|one| &one.order).collect();
         let orders =

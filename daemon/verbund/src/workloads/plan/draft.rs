@@ -81,13 +81,15 @@ pub async fn run(app: &App, args: Draft, of: Render) -> Result<Exit, Failure> {
         return Err(Failure::usage(t!("draft-values-short")));
     }
 
-    let mut known = match app.client() {
-        Ok(client) => Known::read(&client).await.unwrap_or_else(|failure| {
+    let client =
+        if app.global.context.is_some() { Some(app.client()?) } else { app.client_if_any()? };
+    let mut known = match client {
+        Some(client) => Known::read(&client).await.unwrap_or_else(|failure| {
             say(&t!("draft-not-asked", reason = failure.problem()));
             Known::default()
         }),
-        Err(failure) if app.global.context.is_some() => return Err(failure),
-        Err(_) => Known::default(),
+
+        None => Known::default(),
     };
     known.organisation = of.organisation.or(known.organisation);
 
