@@ -30,6 +30,11 @@ pub fn shifted_program(directory: &Path) -> Result<PathBuf> {
 }
 
 pub fn shift(directory: &Path, days: u32) -> Result<()> {
-    fs::write(directory.join("clock.new"), format!("+{days}d\n"))?;
+    shift_seconds(directory, i64::from(days) * 86_400)
+}
+
+/// Like [`shift`], but also into the past.
+pub fn shift_seconds(directory: &Path, seconds: i64) -> Result<()> {
+    fs::write(directory.join("clock.new"), format!("{seconds:+}\n"))?;
     Ok(fs::rename(directory.join("clock.new"), directory.join("clock"))?)
 }

@@ -6,10 +6,11 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use anyhow::{Result, bail};
 
 /// First port. All ports are below Linux' ephemeral range (32768 and above), so that no outgoing
-/// connection takes a port while its process is down.
-const FIRST: u32 = 10_000;
+/// connection takes a port while its process is down. The sites in `chaos-tests/released` have
+/// fixed ports below this one.
+const FIRST: u32 = 19_000;
 /// Number of ports.
-const COUNT: u32 = 22_000;
+const COUNT: u32 = 13_000;
 
 static NEXT: AtomicU32 = AtomicU32::new(0);
 
