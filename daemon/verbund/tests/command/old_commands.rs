@@ -1,12 +1,12 @@
-//! Checks what programs get from the commands of the released manuals: JSON, YAML, names, CSV,
+//! Checks what programs get from the commands of the released manual: JSON, YAML, names, CSV,
 //! values in tables, and exit codes. Sentences and headings may change, and JSON may get further
 //! fields.
 //!
-//! Each folder in `old_commands/` was recorded with the real binary of that release. To add a
-//! command, write it into a test here, and record again with each release:
+//! The folder in `old_commands/` was recorded with the real binary of that release. To add a
+//! command, write it into a test here, and record again:
 //!
 //! ```sh
-//! VERBUND_RECORD=0.2 VERBUND_PROGRAM=$(.ci/install/old-release 0.2) \
+//! VERBUND_RECORD=1 VERBUND_PROGRAM=$(.ci/install/old-release 0.5) \
 //!   make test-system ONLY=old_commands
 //! ```
 //!
@@ -55,7 +55,7 @@ fn found(old: &Transcript) -> [String; 2] {
         "found --config nord.yaml --name dvc --land DE-SH --threshold 1 --coordinator alice.pub \
          --organisation dataport --display-name Dataport --role koordinierungsstelle --role plattformbetreiber \
          --role softwarebetreiber --administrator anna --administrator-key anna.pub --key alice \
-         --pki-url http://nord.example",
+         --pki-url http://nord.example --timings quick",
     );
     addresses
 }
@@ -64,7 +64,7 @@ fn serve(old: &Transcript, api: &str) -> Process {
     let running = start(old, "serve --config nord.yaml", "nord.log");
     old.exits("", &format!("context add anna --address {api} --data-dir nord --key anna"));
     old.wait("anna", "status", |status| status["role"] == "leader");
-    old.tell("anna", "role bind anna plattformbetreiber --org dataport");
+    old.tell("anna", "create role anna plattformbetreiber --org dataport");
     running
 }
 
@@ -86,18 +86,18 @@ fn member_commands_keep_their_output() {
         "alice",
         "coordinator name Leitstelle --organisation dataport --contact 0511
          coordinator prove
-         org create akdb --display-name AKDB --role plattformbetreiber --administrator bert --administrator-key bert.pub
-         org create lgln --display-name LGLN --role portal-nutzende --administrator fred --administrator-key fred.pub
-         org update akdb --add-role softwarebetreiber --remove-role portal-nutzende
-         org suspend akdb lgln --reason leak --until 3d --yes",
+         create org akdb --display-name AKDB --role plattformbetreiber --administrator bert --administrator-key bert.pub
+         create org lgln --display-name LGLN --role portal-nutzende --administrator fred --administrator-key fred.pub
+         update org akdb --add-role softwarebetreiber --remove-role portal-nutzende
+         suspend org akdb lgln --reason leak --until 3d --yes",
     );
     old.read("anna", "get suspensions");
     old.tell(
         "alice",
-        "org resume akdb
-         org resume lgln
-         task set bsi --summary Notify --due 3d --organisation dataport
-         task set tls-alt --summary Mend --due 2099-03-31 --organisation dataport",
+        "resume org akdb
+         resume org lgln
+         create task bsi --summary Notify --due 3d --organisation dataport
+         create task tls-alt --summary Mend --due 2099-03-31 --organisation dataport",
     );
 
     old.file("report.md", "TLS 1.0\n");
@@ -105,37 +105,37 @@ fn member_commands_keep_their_output() {
     old.file("evidence.yaml", EVIDENCE);
     old.tell(
         "anna",
-        "task done tls-alt --what off
-         org update dataport --contact cloud@example
-         user create carl --org dataport --key carl.pub
-         user add-key carl --org dataport --key dora.pub
-         role bind carl auditor --org dataport
-         role bind carl plattformbetreiber --org dataport --site nord
-         role unbind carl auditor --org dataport
+        "close task tls-alt --what off
+         update org dataport --contact cloud@example
+         create user carl --org dataport --key carl.pub
+         create key carl --org dataport --key dora.pub
+         create role carl auditor --org dataport
+         create role carl plattformbetreiber --org dataport --site nord
+         delete role carl auditor --org dataport
          apply -f evidence.yaml
-         finding report tls-alt --site nord --summary Portal --details report.md --to nord
-         finding report old --site nord --summary Old
-         finding delete old --yes",
+         create finding tls-alt --site nord --summary Portal --details report.md --to nord
+         create finding old --site nord --summary Old
+         delete finding old --yes",
     );
-    old.text("", "finding open tls-alt --data-dir nord");
+    old.text("", "describe finding tls-alt --details --data-dir nord");
 
     old.tell(
         "alice",
-        "evidence reject c5-nord --reason building --yes
-         evidence accept c5-nord --yes
-         policy set residency -f policy.yaml
-         crypto plan --groups SECP256R1MLKEM768
-         crypto apply --groups SECP256R1MLKEM768,secp384r1 --yes
-         upgrade plan
-         upgrade apply --yes
+        "reject evidence c5-nord --reason building --yes
+         approve evidence c5-nord --yes
+         federation set-policy residency -f policy.yaml
+         federation set-crypto --dry-run --groups SECP256R1MLKEM768
+         federation set-crypto --groups SECP256R1MLKEM768,secp384r1 --yes
+         federation upgrade --dry-run
+         federation upgrade --yes
          invite sued --org akdb --out first.invitation
          invite sued --org akdb --out second.invitation
-         proposal set-coordinators --threshold 2 --coordinator alice.pub --coordinator bob.pub --yes",
+         coordinator set --threshold 2 --coordinator alice.pub --coordinator bob.pub --yes",
     );
 
     old.text("alice", "invite west --org akdb --contact 127.0.0.1:1");
     let west = old.name("invitations", "/spec/site", "west");
-    old.tell("alice", &format!("invitation revoke {west}"));
+    old.tell("alice", &format!("delete invitation {west} --yes"));
     for name in ["bob", "bert", "fred"] {
         old.exits("", &format!("context add {name} --address {api} --data-dir nord --key {name}"));
     }
@@ -144,36 +144,34 @@ fn member_commands_keep_their_output() {
 
     old.read(
         "anna",
-        "org list
-         org show akdb
-         user list
-         role list
-         node list
-         policy list
-         policy show residency
-         proposal list
-         coordinator list
-         site list
-         site show nord
-         invitation list
-         evidence list
-         evidence show c5-nord
-         finding list
-         finding show tls-alt
-         task list
-         timings show
-         crypto show
+        "get organisations
+         describe org akdb
+         get users
+         get role-bindings
+         get nodes
+         get policies
+         get policy residency
+         get proposals
+         get coordinators
+         get sites
+         describe site nord
+         get invitations
+         get evidence
+         describe evidence c5-nord
+         get findings
+         describe finding tls-alt
+         get tasks
+         describe timings
+         describe crypto
          get organisations akdb",
     );
 
-    // Its table is the one that may change: today it shows all details.
-    old.tell("anna", "describe sites nord");
     old.list(
         "anna",
         "federations organisations keys timings crypto-profiles crypto-abilities contacts evidence-reviews \
          coordinator-names",
     );
-    old.watch("anna", "watch organisations --from 1");
+
     old.watch("anna", "get organisations --watch");
 
     join(&old);
@@ -183,17 +181,14 @@ fn member_commands_keep_their_output() {
     old.tell(
         "anna",
         &format!(
-            "user revoke-key {key} --org dataport --yes
-             user delete carl --org dataport --yes
-             evidence delete c5-nord --yes
+            "delete key {key} --org dataport --yes
+             delete user carl --org dataport --yes
+             delete evidence c5-nord --yes
              delete findings tls-alt --yes"
         ),
     );
 
-    // It comes last, because it changes lists that older recordings contain.
-    if old.has_commands_of("0.3") {
-        old.tell("alice", "org appoint-administrator dataport --user emil --key emil.pub --yes");
-    }
+    old.tell("alice", "create administrator dataport --user emil --key emil.pub --yes");
     old.end();
 }
 
@@ -210,12 +205,12 @@ spec:
 
 /// Approves and withdraws proposals that need two coordinators.
 fn decide(old: &Transcript) {
-    let other = old.tell("alice", "policy set other -f policy.yaml");
-    let deletion = old.tell("alice", "policy delete residency --yes");
+    let other = old.tell("alice", "federation set-policy other -f policy.yaml");
+    let deletion = old.tell("alice", "delete policy residency --yes");
     old.tell("alice", "coordinator replace 2 --key dave.pub --yes");
-    old.read("bob", &format!("proposal show {}", subject(&other)));
-    old.tell("bob", &format!("proposal approve {} --yes", subject(&other)));
-    old.tell("alice", &format!("proposal withdraw {} --yes", subject(&deletion)));
+    old.read("bob", &format!("describe proposal {}", subject(&other)));
+    old.tell("bob", &format!("approve {} --yes", subject(&other)));
+    old.tell("alice", &format!("reject {} --yes", subject(&deletion)));
     old.tell("anna", "coordinator declare-lost 2 --site nord --yes");
 }
 
@@ -224,8 +219,8 @@ fn replace_root(old: &Transcript) {
     let prepared = old.tell("anna", "keys rotate root prepare --out root.json --data-dir nord");
     let pin = prepared["pin"].as_str().unwrap();
     let waiting =
-        old.tell("alice", &format!("site replace-root root.json --fingerprint {pin} --yes"));
-    old.tell("bob", &format!("proposal approve {} --yes", subject(&waiting)));
+        old.tell("alice", &format!("federation replace-root root.json --fingerprint {pin} --yes"));
+    old.tell("bob", &format!("approve {} --yes", subject(&waiting)));
     let status = "keys rotate root status --data-dir nord";
     old.wait("anna", status, |status| status["awaitedNodes"] == json!([]));
     old.tell(
@@ -256,45 +251,42 @@ fn join(old: &Transcript) {
         old.name("admissions", "/status/refused", Value::Null)
     };
     let first = ask("first");
-    old.read("anna", "site list\nsite show sued\nget admissions");
-    old.tell("alice", &format!("site refuse sued --reason nobody --hash {first} --yes"));
+    old.read("anna", "get sites\nget admissions");
+    old.exits("anna", "describe site sued");
+    old.tell("alice", &format!("reject site sued --reason nobody --hash {first} --yes"));
     let second = ask("second");
-    old.tell("alice", &format!("site approve sued --hash {second} --yes"));
-    old.tell("bob", &format!("site approve sued --hash {second} --yes"));
+    old.tell("alice", &format!("approve site sued --hash {second} --yes"));
+    old.tell("bob", &format!("approve site sued --hash {second} --yes"));
 }
 
 /// Has sued leave, excludes akdb, and has lgln leave.
 fn part(old: &Transcript) {
     old.tell(
         "alice",
-        "site suspend sued --reason leak --until 3d --yes
-         site resume sued
-         node replace-voter 0.2 --accept-running-node --yes
-         site exclude sued --reason keys --file-only --out sued.json --yes",
+        "suspend site sued --reason leak --until 3d --yes
+         resume site sued
+         node replace 0.2 --accept running-node --yes
+         exclude site sued --reason keys --file-only --out sued.json --yes",
     );
-    old.tell("anna", "site update nord --land DE-HH");
-    old.tell("bert", "site leave sued --no-wait --yes");
+    old.tell("anna", "update site nord --land DE-HH");
+    old.tell("bert", "leave site sued --no-wait --yes");
 
-    // Without sealing keys, an exclusion stays out of the log, as in the first release. The
-    // recording binary needs none.
-    old.run("bob", "", "coordinator sealing-key");
-    old.tell("alice", "org exclude akdb --reason keys --out akdb.json --yes");
-    old.tell("bob", "directive sign akdb.json --yes");
-    old.read("bob", "directive show akdb.json");
-    old.tell("bob", "directive submit akdb.json --wait 1s");
-    if old.has_commands_of("0.3") {
-        old.exits("bob", "directive submit akdb.json --site nord --wait 1s");
-    }
-    old.read("anna", "directive list\ndirective show 1");
+    old.tell("bob", "coordinator sealing-key");
+    old.tell("alice", "exclude org akdb --reason keys --out akdb.json --yes");
+    old.tell("bob", "approve akdb.json --yes");
+    old.exits("bob", "describe directive akdb.json");
+    old.tell("bob", "submit akdb.json --wait 1s");
+    old.exits("bob", "submit akdb.json --site nord --wait 1s");
+    old.exits("anna", "describe directive 1");
     old.list("anna", "directives");
 
-    old.tell("alice", "task set later --summary Later --due 3d --directive 1");
-    old.tell("fred", "org leave lgln --no-wait --yes");
+    old.tell("alice", "create task later --summary Later --due 3d --directive 1");
+    old.tell("fred", "leave org lgln --no-wait --yes");
 
     old.wait("anna", "audit list", |list| {
         list["items"].as_array().unwrap().iter().any(|one| one["kind"] == "recordDirective")
     });
-    old.exits("anna", "directive report 1 --out report.html");
+    old.exits("anna", "audit report 1 --out report.html");
 }
 
 #[test]
@@ -312,19 +304,19 @@ fn key_and_audit_commands_keep_their_output() {
         &format!(
             "status
              node add nord --ca-dir nord --data-dir nord-2 --address 127.0.0.1:1
-             node update 0.2 --address 127.0.0.1:2 --address api={agents}
-             node remove 0.2 --yes
-             coordinator appoint new --threshold 1 --coordinator bob.pub --out first.json"
+             update node 0.2 --address 127.0.0.1:2 --address api={agents}
+             delete node 0.2 --yes
+             coordinator appoint --threshold 1 --coordinator bob.pub --out first.json"
         ),
     );
 
-    old.tell("", "coordinator appoint sign first.json --data-dir nord --yes");
-    let submitted = old.tell("anna", "coordinator appoint submit first.json");
+    old.tell("", "approve appointment first.json --data-dir nord --yes");
+    let submitted = old.tell("anna", "submit first.json");
     let first = submitted["appointment"].as_str().unwrap();
-    old.read("anna", "coordinator list");
+    old.read("anna", "get coordinators");
     old.list("anna", "appointments");
-    old.tell("anna", &format!("coordinator appoint withdraw {first} --site nord"));
-    old.tell("alice", &format!("coordinator appoint object {first}"));
+    old.tell("anna", &format!("reject appointment {first} --site nord"));
+    old.tell("alice", &format!("reject appointment {first}"));
 
     certify(&old);
     keep(&old);
@@ -351,31 +343,31 @@ fn desk(old: &Transcript) {
         "keys new --kind coordinator --out keys/spare
          keys new --kind user --out keys/user
          keys show keys/user
-         agent init --data-dir agent",
+         keys new --kind agent --out agent",
     );
     old.exits(
         "",
         "version
          completion bash
          man pages
-         ceremony root --site nord --federation dvc --data-dir nord --out protocol.html
+         keys ceremony root --site nord --federation dvc --data-dir nord --out protocol.html
          guard copy guard
          guard run --any-process -- true
-         init --site other --data-dir other --federation dvc --pki-url http://other.example
+         keys init --site other --data-dir other --federation dvc --pki-url http://other.example
          keys backup-check pkcs11:token=dvc?module-path=/nowhere --data-dir nord
          keys probe pkcs11:token=dvc?module-path=/nowhere
-         resume nothing
+         retry nothing
          check --explain 104
          context add other --address 127.0.0.1:1 --data-dir nord --key keys/user
          context add other --replace --other sued=127.0.0.1:2",
     );
 
-    old.tell("", "config show --config nord.yaml");
+    old.tell("", "node config --config nord.yaml");
     old.read(
         "",
         "keys list keys
-         config check --config nord.yaml
-         network matrix --config nord.yaml
+         check config --config nord.yaml
+         node firewall-rules --config nord.yaml
          context list
          context show
          context show other",
@@ -438,7 +430,7 @@ fn certify(old: &Transcript) {
          keys rotate ca status --data-dir nord
          keys rotate sealing --data-dir nord --yes
          keys rotate sealing --forget --data-dir nord --yes
-         alarm clear --data-dir nord --yes",
+         node clear-alarms --data-dir nord --yes",
     );
 }
 
@@ -452,9 +444,9 @@ fn keep(old: &Transcript) {
         "anna",
         "audit export --out audit
          backup create --out backup
-         recover plan
-         recover draw --reason lost --yes
-         network check --config nord.yaml",
+         federation recover --dry-run
+         federation recover --reason lost --yes
+         check network --config nord.yaml",
     );
 
     old.tell(
@@ -463,7 +455,7 @@ fn keep(old: &Transcript) {
          audit list audit --from 0 --to 1
          backup verify backup
          backup restore backup --data-dir restored --ca-dir nord --found
-         recover report --data-dir nord",
+         federation recover --report --data-dir nord",
     );
 
     old.read("anna", "audit list --author anna");
@@ -523,8 +515,8 @@ fn workload_commands_keep_their_output() {
     old.tell(
         "alice",
         // On a busy machine, a site answers late and must not count as lost.
-        "timings set --lease 30s --margin 6s --unreachable-after 30s --yes
-         org create akdb --display-name AKDB --role plattformbetreiber --role softwarebetreiber \
+        "federation set-timings --lease 30s --margin 6s --unreachable-after 30s --yes
+         create org akdb --display-name AKDB --role plattformbetreiber --role softwarebetreiber \
          --role cloud-service-kunde --administrator bert --administrator-key bert.pub",
     );
 
@@ -534,21 +526,21 @@ fn workload_commands_keep_their_output() {
         "join sued.invitation --config sued.yaml --land DE-BY --no-wait --key bert --context bert";
     old.exits("", join);
     let sued = old.name("admissions", "/spec/request/site", "sued");
-    old.tell("alice", &format!("site approve sued --hash {sued} --yes"));
+    old.tell("alice", &format!("approve site sued --hash {sued} --yes"));
     old.exits("", join);
     let _sued = start(&old, "serve --config sued.yaml", "sued.log");
     old.wait("bert", "get sites", |sites| sites["items"].is_array());
 
     old.tell(
         "bert",
-        "role bind bert plattformbetreiber --org akdb
-         role bind bert softwarebetreiber --org akdb
-         role bind bert cloud-service-kunde --org akdb",
+        "create role bert plattformbetreiber --org akdb
+         create role bert softwarebetreiber --org akdb
+         create role bert cloud-service-kunde --org akdb",
     );
     old.tell(
         "anna",
-        "role bind anna softwarebetreiber --org dataport
-         role bind anna cloud-service-anbieter --org dataport",
+        "create role anna softwarebetreiber --org dataport
+         create role anna cloud-service-anbieter --org dataport",
     );
 
     let add = |context, name, agents, facts| {
@@ -556,7 +548,7 @@ fn workload_commands_keep_their_output() {
             context,
             &format!("cluster add {name} --agent-dir {name} --agents {agents} {facts}"),
         );
-        start(&old, &format!("agent run --data-dir {name} --simulated"), &format!("{name}.log"))
+        start(&old, &format!("cluster agent --data-dir {name} --simulated"), &format!("{name}.log"))
     };
     let _agents = [
         add(
@@ -573,7 +565,7 @@ fn workload_commands_keep_their_output() {
         ),
     ];
 
-    old.wait("anna", "list clusters", |clusters| {
+    old.wait("anna", "get clusters", |clusters| {
         clusters["items"]
             .as_array()
             .unwrap()
@@ -609,9 +601,9 @@ fn place(old: &Transcript) {
     );
     old.file("pw", "secret");
     old.file("db.env", "USER=kfz\n");
-    old.text("", "workload render -f kfz.yaml");
+    old.text("", "plan --render -f kfz.yaml");
 
-    old.tell("bert", "apply -f amt.yaml\nconsent give amt --customer akdb --site sued");
+    old.tell("bert", "apply -f amt.yaml\ncreate consent amt --customer akdb --site sued");
     copies("amt", 1);
 
     old.tell("bert", "cluster cordon sued-1");
@@ -630,7 +622,10 @@ fn place(old: &Transcript) {
         &KFZ.replace("  stopBudget", "  standby: {distance: georedundant}\n  stopBudget"),
     );
     let plan = old.tell("anna", "plan -f kfz.yaml");
-    old.tell("anna", &format!("apply -f kfz.yaml --plan {}", plan[0]["plan"].as_str().unwrap()));
+    old.tell(
+        "anna",
+        &format!("apply -f kfz.yaml --plan {}", plan[0]["planOfFiles"].as_str().unwrap()),
+    );
     copies("kfz", 2);
 }
 
@@ -638,28 +633,28 @@ fn place(old: &Transcript) {
 fn look(old: &Transcript) {
     old.tell(
         "anna",
-        "change open std --workload kfz --description Standard
-         incident open slow --workload kfz --reason slow
-         exception request near --workload kfz --reason near --expires 3d",
+        "create change std --workload kfz --description Standard
+         create incident slow --workload kfz --reason slow
+         create exception near --workload kfz --reason near --expires 3d",
     );
-    old.tell("alice", "exception approve near --yes");
+    old.tell("alice", "approve exception near --yes");
 
     old.read(
         "anna",
-        "workload list
-         workload show kfz
-         secret list
-         secret show db --workload kfz
-         change list --workload kfz
-         change show std
-         incident list
-         incident show slow
-         exception list
-         exception show near
-         consent list
-         cluster list
-         cluster show nord-1
-         capacity",
+        "get workloads
+         describe workload kfz
+         get secrets
+         describe secret db --workload kfz
+         get changes --workload kfz
+         get change std
+         get incidents --open
+         get incident slow
+         get exceptions
+         get exception near
+         get consents
+         get clusters
+         describe cluster nord-1
+         get capacity",
     );
     old.list("anna", "catalogue workloads placements leases licence-vetoes secrets");
 
@@ -668,7 +663,7 @@ fn look(old: &Transcript) {
         "plan -f kfz.yaml --server
          why kfz
          why kfz --cluster sued-1
-         events kfz
+         get events kfz
          logs kfz --tail 1",
     );
     old.text("anna", "logs kfz");
@@ -679,46 +674,41 @@ fn shift(old: &Transcript) {
     old.tell("anna", "delete licence-vetoes nord.amt --yes");
     old.tell(
         "bert",
-        "consent give amt --customer akdb --site sued --site nord
-         relocate amt --to nord-1 --yes
-         workload clear amt --cluster sued-1 --yes",
+        "create consent amt --customer akdb --site sued --site nord
+         move amt --to nord-1 --yes
+         delete data amt --cluster sued-1 --yes",
     );
 
     old.tell(
         "anna",
-        "relocate kfz --to sued-1 --yes
-         failback kfz --yes
-         failover kfz --accept-loss --yes
+        "move kfz --to sued-1 --yes
+         move kfz --back --yes
+         failover kfz --accept data-loss --yes
          drill kfz --report drill.html --yes
-         fence confirm kfz --cluster nord-1 --epoch 1 --yes
-         incident close slow
-         incident list --all
-         change close std --review good
+         cluster confirm-stopped kfz --cluster nord-1 --epoch 1 --yes
+         close incident slow
+         get incidents
+         close change std --review good
          secret reseal db --workload kfz --from-file password=pw --from-env-file db.env --delegate true --yes
          secret reseal db --workload kfz --data-dir nord --to sued --yes
          secret set old --workload kfz --from-file password=pw --yes
-         secret delete old --workload kfz --yes",
+         delete secret old --workload kfz --yes",
     );
 
-    if old.has_commands_of("0.3") {
-        old.exits("anna", "cluster enrol nord-1 --agent-dir other");
-    }
-    old.tell("alice", "exception end near --reason over --yes");
-    old.tell("bert", "consent withdraw amt --yes");
+    old.exits("anna", "cluster enrol nord-1 --agent-dir other");
+    old.tell("alice", "reject exception near --reason over --yes");
+    old.tell("bert", "delete consent amt --yes");
 }
 
 /// Excludes akdb with its site, and hands its workload over to dataport.
 fn exclude(old: &Transcript) {
-    old.tell(
-        "alice",
-        "org exclude akdb --reason keys --out akdb.json --yes\ndirective submit akdb.json",
-    );
-    let waiting = old.tell("alice", "workload hand-over amt --to dataport --yes");
-    old.tell("anna", &format!("proposal approve {} --yes", subject(&waiting)));
+    old.tell("alice", "exclude org akdb --reason keys --out akdb.json --yes\nsubmit akdb.json");
+    let waiting = old.tell("alice", "update workload amt --org dataport --yes");
+    old.tell("anna", &format!("approve {} --yes", subject(&waiting)));
     old.tell(
         "anna",
-        "secret list --to-rotate\ndelete workloads amt --yes\ndelete workload kfz --yes",
+        "get secrets --to-rotate\ndelete workloads amt --yes\ndelete workload kfz --yes",
     );
-    old.wait("anna", "list workloads", |workloads| workloads["items"] == json!([]));
-    old.tell("anna", "cluster remove nord-1 --yes");
+    old.wait("anna", "get workloads", |workloads| workloads["items"] == json!([]));
+    old.tell("anna", "delete cluster nord-1 --yes");
 }

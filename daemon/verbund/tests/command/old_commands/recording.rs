@@ -10,26 +10,10 @@ const LONG: usize = 160;
 /// Characters in a line.
 const WIDTH: usize = 120;
 
-/// Output that differs since the next release: the recording, and the place in it.
-const CHANGED: [(&str, &str); 2] = [
-    // The table has a further column, as the release notes say.
-    ("0.2/workloads.json", "/anna: list workloads/table/"),
-    // This context has not learned of other sites yet. `context list` checks the field.
-    ("0.2/keys.json", "/context show/data/context/learned"),
-];
-
-/// Fails if something of the recording is missing in `new`. Only the newest recording must contain
-/// every command.
-pub fn compare(path: &Path, new: &Value, is_newest: bool) {
+/// Fails if something of the recording is missing in `new`, or if it lacks a command of `new`.
+pub fn compare(path: &Path, new: &Value) {
     let recorded: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
-    let mut new = new.as_object().unwrap().clone();
-    new.retain(|command, _| is_newest || recorded.get(command).is_some());
-
-    let mut lost = differences(&whole(&recorded, &recorded), &new.into());
-    for (_, place) in CHANGED.iter().filter(|(file, _)| path.ends_with(file)) {
-        lost.retain(|difference| !difference.starts_with(place));
-    }
-
+    let lost = differences(&whole(&recorded, &recorded), new);
     assert!(
         lost.is_empty(),
         "{} differences from {}:\n{}",

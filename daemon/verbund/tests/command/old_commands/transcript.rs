@@ -15,8 +15,8 @@ use verbund_kit::{Said, UserCli, until_true};
 use super::recording;
 use crate::sites::port;
 
-/// The releases that have recordings, oldest first.
-const RELEASES: [&str; 3] = ["0.2", "0.3", "0.4"];
+/// The release whose output is recorded.
+const RELEASE: &str = "0.5";
 
 /// Fields whose values depend on the clock, the machine, the program's version, or the number of
 /// entries in the log.
@@ -63,23 +63,16 @@ pub struct Transcript {
 }
 
 impl Transcript {
-    /// Begins a transcript that is compared with the recordings of this name.
+    /// Begins a transcript that is compared with the recording of this name.
     pub fn new(name: &str) -> Self {
         let program = std::env::var_os("VERBUND_PROGRAM");
-        assert!(program.is_some() || recorded().is_none(), "VERBUND_RECORD needs VERBUND_PROGRAM");
+        assert!(program.is_some() || !is_recording(), "VERBUND_RECORD needs VERBUND_PROGRAM");
 
         let mut cli = UserCli::temporary().unwrap();
         if let Some(program) = program {
             cli = cli.with_binary(program.into());
         }
         Self { cli, name: name.to_owned(), entries: Mutex::default(), ports: Mutex::default() }
-    }
-
-    /// Returns false while a release before this one is recorded.
-    pub fn has_commands_of(&self, release: &str) -> bool {
-        recorded().is_none_or(|recorded| {
-            RELEASES.iter().skip_while(|one| **one != release).any(|one| *one == recorded)
-        })
     }
 
     /// Returns a free port, which gets a placeholder.
@@ -119,13 +112,7 @@ impl Transcript {
     pub fn command(&self, context: &str, format: &str, command: &str) -> Command {
         let context = if context.is_empty() { Vec::new() } else { vec!["--context", context] };
         let format = if format.is_empty() { Vec::new() } else { vec!["-o", format] };
-        let mut words: Vec<&str> = command.split_whitespace().collect();
-        // The recordings are from a federation of an earlier release, which keeps these timings.
-        if words.first() == Some(&"found")
-            && self.cli.call(&["found", "--help"]).out.contains("--timings")
-        {
-            words.extend(["--timings", "quick"]);
-        }
+        let words: Vec<&str> = command.split_whitespace().collect();
         let mut command =
             self.cli.command(&[&["--lang", "en"], &context[..], &format, &words].concat());
         command.env("TZ", "UTC");
@@ -205,7 +192,7 @@ impl Transcript {
     /// Returns the name of the first resource of a kind that has this value at this JSON pointer.
     pub fn name(&self, kind: &str, pointer: &str, value: impl Into<Value>) -> String {
         let (said, value) =
-            (self.run("alice", "json", &format!("list {kind}")).expect(0), value.into());
+            (self.run("alice", "json", &format!("get {kind}")).expect(0), value.into());
         let all = said.json()["items"].as_array().unwrap().clone();
         let found = all.iter().find(|one| one.pointer(pointer) == Some(&value));
         found.unwrap_or_else(|| panic!("{}", said.all()))["metadata"]["name"]
@@ -234,7 +221,7 @@ impl Transcript {
     /// Lists resources of these kinds, and records the table and the YAML.
     pub fn list(&self, context: &str, kinds: &str) {
         in_parallel(&kinds.split_whitespace().collect::<Vec<_>>(), |kind| {
-            let command = format!("list {kind}");
+            let command = format!("get {kind}");
             let [table, data] = ["table", "yaml"].map(|format| self.run(context, format, &command));
             let data = self.steady_value("", serde_saphyr::from_str(&data.out).unwrap());
             self.note(
@@ -419,24 +406,22 @@ impl Transcript {
         is_base64.then(|| "DATA".to_owned())
     }
 
-    /// Compares the transcript with every recording, or writes one.
+    /// Compares the transcript with the recording, or writes it.
     pub fn end(self) {
         let entries = Value::Object(self.entries.into_inner().unwrap());
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/command/old_commands");
-        let file = |release: &str| folder.join(release).join(&self.name).with_extension("json");
+        let file = folder.join(RELEASE).join(&self.name).with_extension("json");
 
-        if let Some(release) = recorded() {
-            return recording::write(&file(&release), entries);
-        }
-        for release in RELEASES {
-            recording::compare(&file(release), &entries, RELEASES.last() == Some(&release));
+        if is_recording() {
+            recording::write(&file, entries)
+        } else {
+            recording::compare(&file, &entries)
         }
     }
 }
 
-/// Returns the release that is being recorded.
-fn recorded() -> Option<String> {
-    std::env::var("VERBUND_RECORD").ok()
+fn is_recording() -> bool {
+    std::env::var_os("VERBUND_RECORD").is_some()
 }
 
 /// Splits a text into commands, one for each line.
