@@ -394,3 +394,23 @@ impl Sent {
         self.copies.keys()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    // SKEW(0.5): below log format 8, its daemons send such a state.
+    #[test]
+    fn state_of_a_log_that_takes_no_updates_is_refused() {
+        let desired = Desired::nothing("one".parse().unwrap());
+        let mut message = Sent::default().difference(&desired).unwrap().remove(0);
+        if let Some(watch_message::Message::Commit(commit)) = &mut message.message {
+            commit.takes_updates = false;
+        }
+
+        let decoder = tonic_prost::ProstDecoder::default();
+        let stream = Streaming::new_empty(decoder, tonic::body::Body::empty());
+        let mut watch = Watch { stream, desired, changed: BTreeSet::new(), began: false };
+        assert_eq!(watch.take(message).unwrap_err(), LinkError::Refused(NEEDS_UPGRADE.to_owned()));
+    }
+}

@@ -50,7 +50,7 @@ pub(crate) enum ConnectError {
 /// with the next address.
 #[derive(Clone, Debug)]
 pub struct Dialled {
-    pub(crate) channel: Channel,
+    pub channel: Channel,
     /// Notified at each attempt to open the connection.
     pub(crate) attempts: Arc<Notify>,
 }

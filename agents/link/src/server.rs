@@ -274,22 +274,3 @@ async fn push<D: AgentService>(
         };
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_this_release_and_the_one_before_are_served() {
-        let of_0_4 = WatchRequest {
-            databases: true,
-            measurements: true,
-            releases: true,
-            ..Default::default()
-        };
-        let of_0_5 = WatchRequest { keeps_data: true, ..of_0_4.clone() };
-        let own = WatchRequest { protocol: PROTOCOL, ..Default::default() };
-
-        assert_eq!([of_0_4, of_0_5, own].each_ref().map(is_too_old), [true, false, false]);
-    }
-}

@@ -238,14 +238,15 @@ async fn served() -> Served {
 
 impl Served {
     fn link(&self, identity: Arc<LiveIdentity>) -> Link {
+        Link::new(self.dial(identity))
+    }
+
+    fn dial(&self, identity: Arc<LiveIdentity>) -> verbund_agent_link::Dialled {
         let credentials = TlsCredentials { trust: trust(&[&self.site, &self.stranger]), identity };
         // The first address refuses connections, so that the link tries the next one.
         let nobody = "127.0.0.1:1".parse().unwrap();
         let addresses = vec![nobody, self.address.clone()];
-        Link::new(
-            DialTarget { who: DialAs::Agent(credentials), dialer: Dialer::default(), addresses }
-                .dial(),
-        )
+        DialTarget { who: DialAs::Agent(credentials), dialer: Dialer::default(), addresses }.dial()
     }
 
     fn calls(&self) -> Vec<String> {
@@ -289,6 +290,36 @@ async fn watch_delivers_changes_of_the_desired_state() {
     );
     assert_eq!(second.desired.workloads.keys().collect::<Vec<_>>(), [&workload("b")]);
     assert_eq!((second.desired.index, second.desired.lease), (12, None));
+}
+
+/// The part of a watch's request by which agents up to 0.5 differ.
+#[derive(Clone, prost::Message)]
+struct Unversioned {
+    #[prost(bool, tag = "5")]
+    keeps_data: bool,
+}
+
+#[tokio::test]
+async fn agent_that_is_too_old_gets_its_lease_but_no_state() {
+    let served = served().await;
+    let watch = async |keeps_data| {
+        let mut client = tonic::client::Grpc::new(served.dial(served.site.agent("one")).channel);
+        client.ready().await.unwrap();
+        let request = tonic::Request::new(Unversioned { keeps_data });
+        let path = "/verbund.agent.v1.Agent/Watch".parse().unwrap();
+        let codec = tonic_prost::ProstCodec::<_, ()>::default();
+        client.server_streaming(request, path, codec).await?.into_inner().message().await
+    };
+
+    let refusal: tonic::Status = watch(false).await.unwrap_err();
+    assert!(refusal.message().contains(concat!("update it to ", env!("CARGO_PKG_VERSION"))));
+    assert_eq!(served.calls(), [""; 0]);
+    assert_eq!(served.questions.too_old(), [cluster("one")]);
+    let answers = served.link(served.site.agent("one")).renew(&renewal("one")).await.unwrap();
+    assert_eq!(answers.count().await, 3);
+
+    // SKEW(0.5): its agents send this.
+    assert!(watch(true).await.unwrap().is_some());
 }
 
 #[tokio::test]

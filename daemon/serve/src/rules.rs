@@ -123,13 +123,14 @@ impl Measurer {
         tokio::join!(measuring, scanning, self.keep_incidents_current());
     }
 
-    /// Returns the report that a user asks for. `None` if there is none yet.
-    pub async fn answer(&self, query: &ReportQuery) -> Result<Option<String>, QueryError> {
-        let ReportQuery { subject, until, run, trial } = query;
-        if run.is_none() && trial.is_none() {
-            return Ok(waiting(|| self.0.store.read(subject, until.unwrap_or(Millis::MAX))));
-        }
+    /// Returns the stored report that a user asks for. `None` if there is none yet.
+    pub fn stored(&self, query: &ReportQuery) -> std::io::Result<Option<String>> {
+        waiting(|| self.0.store.read(&query.subject, query.until.unwrap_or(Millis::MAX)))
+    }
 
+    /// Returns the report of the run or trial that a user asks for. `None` if there is none yet.
+    pub async fn answer(&self, query: &ReportQuery) -> Result<Option<String>, QueryError> {
+        let ReportQuery { subject, run, trial, .. } = query;
         let state = self.0.node.read_stale().0;
         let mut inputs = Inputs::new(state.clone(), subject.clone(), self.rules(&state));
         if let Some(trial) = trial {

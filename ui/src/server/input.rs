@@ -202,3 +202,29 @@ pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
     }
     Ok(Input::of(fields))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn uploaded(file: &[u8]) -> Input {
+        let kind = "multipart/form-data; boundary=b".parse().unwrap();
+        let head = b"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a\"\r\n\r\n";
+        let body = [head, file, b"\r\n--b--\r\n"].concat();
+        read(&HeaderMap::from_iter([(header::CONTENT_TYPE, kind)]), body.into()).await.unwrap()
+    }
+
+    #[tokio::test]
+    async fn upload_in_utf_16_is_text() {
+        let input = uploaded(b"\xff\xfeK\0\xf6\0l\0n\0").await;
+        assert!(input.check_text("file").is_ok());
+        assert_eq!(input.get("file"), "Köln");
+    }
+
+    #[tokio::test]
+    async fn upload_that_would_be_altered_is_refused() {
+        for file in [b"K\xf6ln".to_vec(), vec![b'a'; MAX_TEXT + 1]] {
+            assert!(uploaded(&file).await.check_text("file").is_err());
+        }
+    }
+}

@@ -2,6 +2,7 @@
 //! them. Only reports that evidence names, or whose results differ from the one before, get a file of
 //! their own.
 
+use std::fs::DirEntry;
 use std::io;
 use std::path::PathBuf;
 
@@ -23,17 +24,21 @@ impl Store {
     }
 
     /// Returns the latest report. If that is after `until`, returns the last one until then.
-    pub fn read(&self, subject: &EvidenceSubject, until: Millis) -> Option<String> {
-        let latest = self.file(subject, LATEST);
+    /// Fails if a file cannot be read, because an earlier report may have other results.
+    pub fn read(&self, subject: &EvidenceSubject, until: Millis) -> io::Result<Option<String>> {
+        let latest = self.file(subject, LATEST)?;
         if let Some((_, json)) = latest.filter(|(report, _)| report.measured <= until) {
-            return Some(json);
+            return Ok(Some(json));
         }
-        let time = self.times(subject).filter(|time| *time <= until).max()?;
-        self.file(subject, &format!("{time}.json")).map(|(_, json)| json)
+
+        let earlier = self.times(subject)?.into_iter().filter(|time| *time <= until);
+        let Some(time) = earlier.max() else { return Ok(None) };
+        Ok(self.file(subject, &format!("{time}.json"))?.map(|(_, json)| json))
     }
 
     pub fn write(&self, report: &Report, json: &str) -> io::Result<()> {
-        let before = self.file(&report.subject, LATEST).map(|(before, _)| before);
+        // A damaged file is replaced.
+        let before = self.file(&report.subject, LATEST).ok().flatten().map(|(before, _)| before);
         if before.is_none_or(|before| !before.has_same_outcomes(report)) {
             self.keep(report, json)?;
         }
@@ -43,8 +48,10 @@ impl Store {
     /// Gives a report its own file, and deletes old ones.
     pub fn keep(&self, report: &Report, json: &str) -> io::Result<()> {
         let folder = self.folder_of(&report.subject);
-        for time in
-            self.times(&report.subject).filter(|time| time.saturating_add(KEPT) < report.measured)
+        for time in self
+            .times(&report.subject)?
+            .into_iter()
+            .filter(|time| time.saturating_add(KEPT) < report.measured)
         {
             std::fs::remove_file(folder.join(format!("{time}.json")))?;
         }
@@ -55,13 +62,42 @@ impl Store {
         self.folder.join(subject.to_string())
     }
 
-    fn file(&self, subject: &EvidenceSubject, name: &str) -> Option<(Report, String)> {
-        let json = std::fs::read_to_string(self.folder_of(subject).join(name)).ok()?;
-        Some((serde_json::from_str(&json).ok()?, json))
+    fn file(&self, subject: &EvidenceSubject, name: &str) -> io::Result<Option<(Report, String)>> {
+        let json = files::read_text(&self.folder_of(subject).join(name), u64::MAX)?;
+        json.map(|json| Ok((serde_json::from_str(&json)?, json))).transpose()
     }
 
-    fn times(&self, subject: &EvidenceSubject) -> impl Iterator<Item = Millis> + use<> {
-        let entries = std::fs::read_dir(self.folder_of(subject)).into_iter().flatten().flatten();
-        entries.filter_map(|entry| entry.file_name().to_str()?.strip_suffix(".json")?.parse().ok())
+    fn times(&self, subject: &EvidenceSubject) -> io::Result<Vec<Millis>> {
+        let entries = match std::fs::read_dir(self.folder_of(subject)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+            entries => entries?,
+        };
+        let time =
+            |entry: DirEntry| entry.file_name().to_str()?.strip_suffix(".json")?.parse().ok();
+        entries.filter_map(|entry| entry.map(time).transpose()).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn damaged_report_is_an_error_until_it_is_replaced() {
+        let folder = tempfile::tempdir().unwrap();
+        let store = Store::new(folder.path().to_owned());
+        let subject = EvidenceSubject::Site("nord".parse().unwrap());
+        assert_eq!(store.read(&subject, Millis::MAX).unwrap(), None);
+
+        let (results, unusable, vulnerable) = Default::default();
+        let report =
+            Report { subject: subject.clone(), measured: 1, results, unusable, vulnerable };
+        let json = serde_json::to_string(&report).unwrap();
+        store.write(&report, &json).unwrap();
+        std::fs::write(store.folder_of(&subject).join(LATEST), "{").unwrap();
+        assert!(store.read(&subject, Millis::MAX).is_err());
+
+        store.write(&report, &json).unwrap();
+        assert_eq!(store.read(&subject, Millis::MAX).unwrap(), Some(json));
     }
 }

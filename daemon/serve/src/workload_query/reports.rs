@@ -74,9 +74,15 @@ impl Inquirer {
             Err(refusal) => return Said::Refused(refusal),
         };
 
-        let json = match self.0.measurer.answer(query).await {
+        let json = if query.run.is_none() && query.trial.is_none() {
+            let failed = |error| format!("cannot read the stored report: {error}");
+            self.0.measurer.stored(query).map_err(|error| Said::Failed { reason: failed(error) })
+        } else {
+            self.0.measurer.answer(query).await.map_err(Said::from)
+        };
+        let json = match json {
             Ok(json) => json,
-            Err(error) => return error.into(),
+            Err(failure) => return failure,
         };
         let (json, partial) = match access {
             Access::Whole => (json, false),
