@@ -8,7 +8,7 @@ workflow:
     - if: $CI_COMMIT_TAG
 
 variables:
-  # The tests of updates build earlier releases from the history.
+  # The tests of updates take the previous release from the history.
   GIT_DEPTH: "0"
   # The scheduled jobs build in the clone, and keep their results.
   GIT_CLEAN_FLAGS: -ffdx --exclude=/target

@@ -54,10 +54,9 @@ Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault an
 For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can name other builds of verbund and verbund-files.
   long           the longest tests of the crates, and the links in the code's documentation (root); ONLY=TEXT
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
-  data-controls  release 0.3 loses rows in the cases of data that protect them (root)
+  data-controls  a build without the protections loses rows in the cases of data that test them (root)
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
                  with snapshots: APPS=wordpress,openldap,databases,outside-database,workplace CYCLES=100; ONLY=first; ONLY=large-move GIB=1,10 (allow 55 GiB of disk)
-  files          the rsync recipe of release 0.3 still works, with a failover and the way back (root)
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   nodes          a node is drained, rebooted, lost, replaced or upgraded: the outage with and without Verbund (root); ONLY=drain,death
   outages        the report on an outage agrees with the pause in a container's writes (root); TIMINGS=quick
@@ -65,8 +64,8 @@ For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can nam
                  KEEP=1 leaves the empty machines to you; VERBUND_BLESS=1 writes the output into the pages
   pipeline       the example pipeline in gitlab-ci-local, with faults; moving in from Argo CD and Helm (root); ONLY=jobs,moving-in RUNS=50
   restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
-  update         a federation of each release in FROM='0.4 0.3 0.2' is updated site by site, with RATE=200 writes per second
-  rules          the federation's rules beside Pod Security, cel-go, cosign, Trivy, Grype, trestle and release 0.3 (root); ONLY=clusters,images
+  update         a federation of the previous release is updated site by site, with RATE=200 writes per second
+  rules          the federation's rules beside Pod Security, cel-go, cosign, Trivy, Grype and trestle (root); ONLY=clusters,images
   charts         charts of Keycloak, Gitea and Synapse from UPSTREAM=DIR; of Nextcloud and Zammad with stand-ins; hooks; a suite (root); ONLY=migration,suite
   clients        API clients generated for Python, Java, Go and TypeScript; PARTS=openapi-python-client
   portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
@@ -74,7 +73,7 @@ For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can nam
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root); PARTS=image
 endef
-e2e_names = long data data-controls applications files fencing nodes outages pilot pipeline restarts update rules charts clients portal sign-in tools packages
+e2e_names = long data data-controls applications fencing nodes outages pilot pipeline restarts update rules charts clients portal sign-in tools packages
 
 # The options of each short form. A suite without options is short anyway.
 short_long = ONLY='daemon_that_stays_away_counts_as_lost restart_moves_no_workload isolated_site_keeps_only_parallel_workloads'
@@ -87,7 +86,7 @@ short_outages = TIMINGS=quick
 short_pilot = MANUALS=de
 short_pipeline = ONLY=broken-image
 short_restarts = TIMES=1
-short_update = FROM=0.4 RATE=50 BETWEEN=300
+short_update = RATE=50 BETWEEN=300
 short_rules = ONLY=clusters
 short_charts = ONLY=stateful-set QUIET=20
 short_clients = PARTS=openapi-python-client
@@ -178,7 +177,7 @@ test-models:
 system-programs: helm
 	@.ci/install/chart-tools
 	$(need) openssl python3 python3-cryptography softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \
-	  chromium chromium-driver prometheus prometheus-alertmanager rsync stunnel4 faketime
+	  chromium chromium-driver prometheus prometheus-alertmanager rsync stunnel4 faketime zstd
 
 test-system: system-programs
 	@.ci/test system $(ONLY)
@@ -265,9 +264,9 @@ test_data = $(e2e) data $(databases) \
 test-data: data-programs
 	$(test_data) --runs $(or $(RUNS),10)
 
-# The last release without the protections.
 test-data-controls: data-programs
-	old=$$(.ci/install/old-release 0.3) && VERBUND_BIN=$$old $(test_data) --controls
+	$(need) patch
+	faulty=$$(chaos-tests/sites/build-controls verbund) && VERBUND_BIN=$$faulty $(test_data) --controls
 
 seeds = $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,))
 
@@ -293,10 +292,6 @@ test-applications: application-programs
 chaos-application: application-programs storage
 	$(test_applications) --apps $(or $(APP),dovecot) --seeds $(seeds)
 
-test-files: kubernetes postgres
-	$(with_e2e) --bin verbund-testbed
-	programs=$$(.ci/install/files) && $(e2e) files "$$programs"
-
 test-fencing: kubernetes
 	$(with_e2e)
 	$(e2e) fencing --runs $(or $(RUNS),10)
@@ -319,22 +314,18 @@ test-restarts: kubernetes
 	$(with_e2e)
 	$(e2e) restarts --times $(or $(TIMES),10)
 
-# FROM may also name 0.1, from which there is no step back.
 test-update:
 	$(need) git
 	$(with_e2e)
-	for release in $(or $(FROM),0.4 0.3 0.2); do \
-	  old=$$(.ci/install/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) $(BETWEEN:%=--between %) || exit; \
-	done
+	old=$$(.ci/install/old-release $(FROM)) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) $(BETWEEN:%=--between %)
 
-rule_parts = $(if $(ONLY),$(ONLY),clusters,images,mixed)
+rule_parts = $(if $(ONLY),$(ONLY),clusters,images)
 
 test-rules: kubernetes
 	$(need) python3-venv $(call full,docker-registry git)
 	tools=$$(.ci/install/rule-tools) && CEL_GO=$$tools/bin/cel-go cargo test --locked --package verbund-rules -- --nocapture
 	$(with_e2e)
-	tools=$$(.ci/install/rule-tools $(findstring images,$(rule_parts))) && $(e2e) rules --only $(rule_parts) --tools "$$tools" \
-	  $(if $(findstring mixed,$(rule_parts)),--from "$$(.ci/install/old-release 0.3)")
+	tools=$$(.ci/install/rule-tools $(findstring images,$(rule_parts))) && $(e2e) rules --only $(rule_parts) --tools "$$tools"
 
 comma = ,
 # Returns $2 if one of the cases in $1 runs.

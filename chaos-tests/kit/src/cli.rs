@@ -146,7 +146,7 @@ impl UserCli {
         Ok(Self { _temporary: Some(Arc::new(home)), ..cli })
     }
 
-    /// Uses another binary, for example of an earlier release.
+    /// Uses another binary, for example of the previous release.
     #[must_use]
     pub fn with_binary(self, binary: PathBuf) -> Self {
         Self { binary, ..self }

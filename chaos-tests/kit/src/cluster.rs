@@ -17,6 +17,8 @@ const STOP: Duration = Duration::from_secs(30);
 pub struct Cluster {
     /// The name, such as `s1-1`.
     pub name: String,
+    /// The words that start the agent.
+    pub command: [&'static str; 2],
     /// Options for `verbund cluster agent`: `--simulated`, or the address of the cluster's API.
     pub driver: Vec<String>,
     directory: PathBuf,
@@ -30,7 +32,8 @@ impl Cluster {
     #[must_use]
     pub fn new(name: String, site: &Path, enter: Vec<String>, driver: &[&str]) -> Self {
         let driver = driver.iter().map(|word| (*word).to_owned()).collect();
-        Self { directory: site.join(&name), name, driver, enter, process: None }
+        let command = ["cluster", "agent"];
+        Self { directory: site.join(&name), name, command, driver, enter, process: None }
     }
 
     #[must_use]
@@ -51,7 +54,7 @@ impl Cluster {
             bail!("the agent of {} runs already", self.name);
         }
         let folder = self.agent_dir().display().to_string();
-        let arguments = ["cluster", "agent", "--data-dir", &folder].into_iter();
+        let arguments = self.command.into_iter().chain(["--data-dir", &folder]);
         let arguments: Vec<&str> =
             arguments.chain(self.driver.iter().map(String::as_str)).collect();
         let name = format!("the agent of {}", self.name);

@@ -44,7 +44,7 @@ pub struct Settings {
     pub delayed: BTreeMap<usize, Duration>,
     /// Binary for the command line and the daemons. `None` for the tested binary.
     pub binary: Option<PathBuf>,
-    /// Profile of timings. Earlier releases have only `quick`.
+    /// Profile of timings.
     pub timings: &'static str,
     /// The address that the first site's certificates name for its revocation list.
     pub pki_url: Option<&'static str>,
@@ -130,15 +130,11 @@ impl Federation {
             .map(|number| cli.new_key("coordinator", &coordinator(number)))
             .collect::<Result<Vec<_>>>()?;
         let key = cli.new_key("user", &administrator(&first))?;
-        let mut more: Vec<&str> = Vec::new();
+        let mut more = vec!["--timings", settings.timings];
         if let Some(url) = settings.pki_url {
             more.extend(["--pki-url", url]);
         }
         more.extend(settings.need_to_know.then_some("--need-to-know"));
-        // Earlier releases do not know the option, and found with the timings of `quick`.
-        if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
-            more.extend(["--timings", settings.timings]);
-        }
         first.found(&cli, ("admin", key.as_str()), &coordinators, settings.threshold, &more)?;
 
         let id = FederationId(verbund_model::Hash::default());

@@ -9,13 +9,10 @@ use verbund_model::instant::rfc3339;
 use crate::author::now;
 use crate::cluster::Cluster;
 
-/// Written by an agent when a workload starts to serve in its simulated cluster. Earlier releases
-/// wrote only these words.
+/// Written by an agent when a workload starts to serve in its simulated cluster.
 const SERVES: &str = "serves in the simulated cluster";
 /// Written when it no longer serves.
 const ENDED: &str = "workload stopped serving in the simulated cluster";
-/// The same in earlier releases, whose agents run during the test of an update.
-const ENDED_EARLIER: &str = "serves no more in the simulated cluster";
 /// Written by the kit when it kills an agent, which also ends its simulated cluster.
 pub const KILLED: &str = "killed, and the simulated cluster with it";
 
@@ -55,7 +52,7 @@ impl Serving {
                     .flatten()
                     .filter(|span| span.cluster == cluster)
                     .for_each(|span| end(span, time));
-            } else if said.contains(ENDED) || said.contains(ENDED_EARLIER) {
+            } else if said.contains(ENDED) {
                 let spans = self.0.entry(field(said, "workload")?.to_owned()).or_default();
                 spans
                     .iter_mut()

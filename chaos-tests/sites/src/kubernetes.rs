@@ -80,7 +80,7 @@ pub(crate) fn image_with_copier(
 }
 
 /// Returns rsync and stunnel with their libraries. `programs` is the directory of `.ci/install/files`.
-pub fn rsync_and_stunnel(programs: &Path) -> Result<Vec<ImageFile>> {
+fn rsync_and_stunnel(programs: &Path) -> Result<Vec<ImageFile>> {
     let program = |name, path| ImageFile::unpacked_program(programs, &programs.join(name), path);
     let mut files = program("usr/bin/rsync", "/usr/bin/rsync")?;
     files.extend(program("usr/bin/stunnel4", "/usr/bin/stunnel")?);

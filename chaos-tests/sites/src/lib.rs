@@ -48,6 +48,6 @@ pub use faults::Roles;
 pub use federation::{Federation, Plan, Where};
 pub use interrupt::or_interrupted;
 pub use interval::{Overlap, PAUSE, Writing, overlaps};
-pub use kubernetes::{Guards, rsync_and_stunnel};
+pub use kubernetes::Guards;
 pub use sink::Sink;
 pub use workload::{Mode, Sample};

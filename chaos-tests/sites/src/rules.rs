@@ -4,7 +4,6 @@
 mod clusters;
 mod cost;
 mod images;
-mod mixed;
 
 // The tests of the agent's driver use the same registry.
 #[path = "../../../agents/kube/tests/faults/registry.rs"]
@@ -21,7 +20,6 @@ use verbund_rules::{Report, RuleResult};
 pub use self::clusters::break_and_repair;
 pub use self::cost::measure_cost;
 pub use self::images::judge_images;
-pub use self::mixed::mixed_releases;
 use crate::tree;
 
 const DEFAULT_RULES: &str = "deploy/rules/default-rules.yaml";

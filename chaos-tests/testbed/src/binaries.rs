@@ -36,10 +36,9 @@ const STORAGE: [&str; 6] = [
 ];
 
 /// A version of Kubernetes that `.ci/install/kubernetes` installs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Kubernetes {
-    /// It is built from source, which takes half an hour. Testbeds of release 0.4 run it.
-    #[default]
+    /// It is built from source, which takes half an hour.
     Newest,
     /// The newest version that conda-forge has.
     Packaged,

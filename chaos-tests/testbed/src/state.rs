@@ -31,7 +31,6 @@ pub(crate) struct State {
     /// Process whose end ends the testbed. `None` if the testbed stays.
     pub(crate) owner: Option<ProcessId>,
     /// The version that every second cluster runs. The others run the oldest one.
-    #[serde(default)]
     pub(crate) kubernetes: Kubernetes,
     pub(crate) spaces: BTreeMap<String, SpaceState>,
     pub(crate) losses: Vec<Loss>,

@@ -215,7 +215,7 @@ impl Owner {
         self.workloads[at].claims = names.map(|name| (*name).to_owned()).collect();
     }
 
-    /// Deletes the other workloads. Scripts of earlier releases accept the loss, which orders none.
+    /// Deletes the other workloads. Accepting the loss here orders no deletion of data.
     fn prune(&mut self, at: usize) -> Result<bool> {
         self.apply_with(at, &format!("--prune {PREFIX}* --accept data-loss"))
     }

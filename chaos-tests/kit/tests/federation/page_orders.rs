@@ -82,7 +82,7 @@ async fn order(page: &Browser) -> Result<()> {
     page.until("main", "approves it").await.map(drop)
 }
 
-/// An entry of an earlier release is readable, and its title is carried over into an offer.
+/// A free-form entry is readable, and its title is carried over into an offer.
 async fn draft(market: &Market<'_>, page: &Browser) -> Result<()> {
     let head =
         ENTRY.split("  schemaVersion").next().unwrap_or_default().replace("postgresql", "ablage");

@@ -364,7 +364,6 @@ fn expect_lease(federation: &Federation, site: usize, generation: u32) -> Result
 async fn agent_whose_start_was_lost_gets_a_lease_again() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();
-    federation.switch_all_on().unwrap();
     federation.simulate_clusters().await.unwrap();
     let operator = Operator::new(&federation, "ops", 0).await.unwrap();
     settle_at(

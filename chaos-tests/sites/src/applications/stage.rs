@@ -72,7 +72,7 @@ pub struct Stage {
 impl Stage {
     /// Builds `verbund-files` with the bugs of the controls, and returns its path.
     pub fn build_controls() -> Result<PathBuf> {
-        tree::script("chaos-tests/sites/build-controls", &[])
+        tree::script("chaos-tests/sites/build-controls", &["verbund-files"])
     }
 
     /// Starts the federation, with Services, volumes and a zone. `faulty` is the result of
@@ -131,7 +131,6 @@ impl Stage {
     ) -> Result<Self> {
         let federation = timed("the federation starts", Federation::up(directory, plan)).await?;
         operator::add_context(&federation)?;
-        federation.kit.switch_all_on()?;
 
         let resolver = Resolver::start(&federation).await?;
         let stage = Self {

@@ -77,11 +77,9 @@ impl Deref for Trial {
 }
 
 impl Trial {
-    /// Activates all log formats, delegates a zone, and gives the clusters Services and volumes.
-    /// They have no operator yet.
+    /// Delegates a zone, and gives the clusters Services and volumes. They have no operator yet.
     pub async fn prepare(federation: Federation) -> Result<Self> {
         operator::add_context(&federation)?;
-        federation.kit.switch_all_on()?;
 
         let mut sites = Vec::new();
         for member in

@@ -55,7 +55,6 @@ impl Trial {
         let plan = Plan { timings: "standard", is_upgradable, ..Plan::of(3, Guards::Real) };
         let federation = timed("the federation starts", Federation::up(directory, &plan)).await?;
         operator::add_context(&federation)?;
-        federation.kit.switch_all_on()?;
         timed("the clusters have Services and storage", prepare(&federation)).await?;
 
         let home = federation.cluster(HOME)?.clone();

@@ -1,5 +1,6 @@
 //! Tests the Helm chart of the agent. Installs, updates and removes it in a real cluster as the
-//! manual describes, with the released image. The running workload must not notice.
+//! manual describes, with the released image. The running workload must not notice. The first
+//! installation uses the chart of the previous release.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -18,6 +19,7 @@ const RELEASE: &str = "verbund-agent";
 const NAMESPACE: &str = "verbund-system";
 /// Name of the image in the cluster. The tag distinguishes the installed version and the next one.
 const IMAGE: &str = "verbund.example/verbund";
+const TREE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 const WORKLOAD: &str = "portal";
 /// How long a workload is observed without an agent.
 const ALONE: Duration = Duration::from_secs(10);
@@ -66,12 +68,15 @@ pub async fn run(options: &Options) -> Result<()> {
 
 async fn trial(scene: &Scene) -> Result<()> {
     scene.enrol().await?;
-    scene.helm(&["install", "--set", &format!("image={IMAGE}:1")]).await?;
+    let previous = previous_tree()?;
+    scene.helm_in(previous.path(), &["install", "--set", &format!("image={IMAGE}:1")]).await?;
     scene.ready().await?;
     scene.run_workload()?;
     let first =
         until_async("the workload writing", WAIT_TIMEOUT, || async { scene.writing() }).await?.0;
-    println!("installed: the agent connected, and a workload runs");
+    println!(
+        "installed with the previous release's chart: the agent connected, and a workload runs"
+    );
 
     // Updates one agent after the other, and keeps the guard.
     let images = |first: &str, second: &str| {
@@ -102,6 +107,19 @@ async fn trial(scene: &Scene) -> Result<()> {
     Ok(())
 }
 
+/// Unpacks the folder `deploy` of the previous release.
+fn previous_tree() -> Result<tempfile::TempDir> {
+    let releases = std::fs::read_to_string(format!("{TREE}/.ci/releases"))?;
+    let commit = releases.lines().last().and_then(|line| line.split(' ').nth(1));
+    let commit = commit.context("no commit in .ci/releases")?;
+    let packed = Command::new("git").args(["-C", TREE, "archive", commit, "deploy"]).output()?;
+    ensure!(packed.status.success(), "git archive: {}", String::from_utf8_lossy(&packed.stderr));
+
+    let tree = tempfile::tempdir()?;
+    tar::Archive::new(packed.stdout.as_slice()).unpack(tree.path())?;
+    Ok(tree)
+}
+
 impl Scene {
     fn name(&self) -> &str {
         &self.kit.sites[0].name
@@ -125,14 +143,18 @@ impl Scene {
         Ok(())
     }
 
-    /// Runs helm on the release, and waits until all its objects exist or are gone. `arguments` are
-    /// the command and its options.
     async fn helm(&self, arguments: &[&str]) -> Result<()> {
+        self.helm_in(Path::new(TREE), arguments).await
+    }
+
+    /// Runs helm with the chart in `tree`, and waits until all its objects exist or are gone.
+    /// `arguments` are the command and its options.
+    async fn helm_in(&self, tree: &Path, arguments: &[&str]) -> Result<()> {
         let (act, options) = arguments.split_first().context("no command")?;
         let mut command = Command::new(helm()?);
         command.args([act, RELEASE]);
         if *act != "uninstall" {
-            command.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/chart"));
+            command.arg(tree.join("deploy/chart"));
         }
         command.args(["--namespace", NAMESPACE, "--wait", "--timeout", "2m"]).args(options);
         command.arg("--kubeconfig").arg(self.site.kubeconfig());

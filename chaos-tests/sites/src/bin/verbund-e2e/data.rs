@@ -36,7 +36,8 @@ pub struct Options {
     /// Runs only these cases, separated by commas.
     #[arg(long, value_name = "CASE", value_delimiter = ',')]
     only: Vec<Case>,
-    /// Expects the cases that protect rows to lose some. For an earlier release in `VERBUND_BIN`.
+    /// Expects the cases that protect rows to lose some. For a `VERBUND_BIN` with the bugs of
+    /// data-controls.patch.
     #[arg(long, conflicts_with_all = ["seeds", "directory"])]
     controls: bool,
     #[command(flatten)]

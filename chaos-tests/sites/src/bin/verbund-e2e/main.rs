@@ -8,7 +8,6 @@ mod data;
 mod demo;
 mod failover;
 mod fencing;
-mod files;
 mod manual;
 mod nodes;
 mod outages;
@@ -38,7 +37,6 @@ const NAME: &str = "verbund-e2e";
 enum Scenario {
     Data(data::Options),
     Applications(applications::Options),
-    Files(files::Options),
     Fencing(fencing::Options),
     Nodes(nodes::Options),
     Outages(outages::Options),
@@ -73,7 +71,6 @@ async fn run(scenario: &Scenario) -> Result<()> {
     let work = match scenario {
         Scenario::Data(options) => data::run(options).boxed_local(),
         Scenario::Applications(options) => applications::run(options).boxed_local(),
-        Scenario::Files(options) => files::run(options).boxed_local(),
         Scenario::Fencing(options) => fencing::run(options).boxed_local(),
         Scenario::Nodes(options) => nodes::run(options).boxed_local(),
         Scenario::Outages(options) => outages::run(options).boxed_local(),

@@ -18,8 +18,6 @@ enum Part {
     Clusters,
     /// Signatures and scans.
     Images,
-    /// Daemons and agents of two releases.
-    Mixed,
     /// The benchmark.
     Cost,
 }
@@ -33,9 +31,6 @@ pub struct Options {
     /// The directory that .ci/install/rule-tools prints.
     #[arg(long, value_name = "DIRECTORY")]
     tools: Option<PathBuf>,
-    /// The binary of an earlier release.
-    #[arg(long)]
-    from: Option<PathBuf>,
     /// The numbers of pods for the benchmark, in hundreds and rising.
     #[arg(long, value_delimiter = ',', default_value = "1000,10000")]
     pods: Vec<usize>,
@@ -44,13 +39,6 @@ pub struct Options {
 }
 
 pub async fn run(options: &Options) -> Result<()> {
-    if options.only.contains(&Part::Mixed) {
-        rules::mixed_releases(options.from.as_deref().context("--from is missing")?).await?;
-    }
-    if options.only.iter().all(|part| *part == Part::Mixed) {
-        return Ok(());
-    }
-
     let (directory, mut temporary) = options.location.create()?;
     let mut federation =
         timed("the federation starts", Federation::up(&directory, &Plan::of(3, Guards::Real)))

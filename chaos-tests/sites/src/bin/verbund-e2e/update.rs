@@ -1,7 +1,7 @@
-//! Updates a federation from an earlier release to the current version, site by site, under a
+//! Updates a federation from the previous release to the current version, site by site, under a
 //! steady load of writes and with workloads at each site. Clients, agents and daemons of both
 //! releases work together meanwhile. One site goes back once. At the end, the coordinators switch
-//! on the newest log format, if the earlier release did not have it.
+//! on the newest log format, if the previous release did not have it.
 
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -16,8 +16,8 @@ use verbund_kit::federation::clusters::SIMULATED;
 use verbund_kit::placements::{All, expect_untouched};
 use verbund_kit::traffic::{History, Load, Traffic};
 use verbund_kit::{
-    Author, Cluster, Federation, Operator, Placements, Serving, Settings, UserCli, Workload, cli,
-    until_async,
+    Author, Cluster, Federation, Operator, Placements, Ports, Serving, Settings, UserCli, Workload,
+    cli, until_async,
 };
 use verbund_model::Hash;
 use verbund_model::resource::{FenceLevel, Mode};
@@ -26,22 +26,14 @@ use verbund_sites::Sample;
 /// Number of sites, each with a voter and a simulated cluster.
 const SITES: usize = 3;
 const LAST: usize = SITES - 1;
-/// Timings during an update from 0.1. Its daemon takes up to eight seconds to stop, and does not
-/// announce its restart. With the usual timings, its site would be lost, and the lease of its
-/// cluster would end.
-const PATIENT: [&str; 6] = ["--lease", "30s", "--margin", "6s", "--unreachable-after", "30s"];
-/// The usual timings.
-const USUAL: [&str; 6] = ["--lease", "8400ms", "--margin", "1600ms", "--unreachable-after", "2s"];
-/// The workload with a claim.
-const STORING: &str = "storing";
 /// How long anything may take on a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
-/// Checks a rolling update from an earlier release. It must not lose an acknowledged write, and not
+/// Checks a rolling update from the previous release. It must not lose an acknowledged write, and not
 /// move or restart a workload.
 #[derive(Args)]
 pub struct Options {
-    /// The binary of an earlier release. .ci/install/old-release builds it.
+    /// The binary of the previous release. .ci/install/old-release builds it.
     #[arg(long)]
     from: PathBuf,
     /// Load in writes per second, each with its own signature.
@@ -67,13 +59,6 @@ pub async fn run(options: &Options) -> Result<()> {
     federation.sites[0].clusters[idle].launch(&old)?;
     federation.clusters_ready().await?;
 
-    // 0.1 has no `upgrade`. It needs longer timings, and cannot open a data directory after a later
-    // release.
-    let is_first_release = old.say(&["upgrade", "--help"])?.code != 0;
-    if is_first_release {
-        set_timings(&federation, &PATIENT)?;
-    }
-
     old.run(&["--context", "s1", "create", "role", "admin", "softwarebetreiber", "--org", "o1"])?;
     let author = federation.new_provider("load")?;
     let before = placements(&federation, &operator).await?;
@@ -90,7 +75,7 @@ pub async fn run(options: &Options) -> Result<()> {
         between: options.between,
         steps: 0,
     };
-    let has_new_format = rollout.run(idle, !is_first_release).await?;
+    let has_new_format = rollout.run(idle).await?;
 
     traffic.acknowledge(options.between).await?;
     if has_new_format {
@@ -107,12 +92,8 @@ pub async fn run(options: &Options) -> Result<()> {
     println!("none of {} workloads was moved or restarted", workloads.len());
     judge(&federation, &author, &history).await?;
 
-    if is_first_release {
-        set_timings(&federation, &USUAL)?;
-    }
     stay_away(&mut federation, &operator, &workloads).await.context("the control")?;
-    update_agents(&mut federation, &workloads).await?;
-    announce_absence(&federation).context("all log formats are on, but a command is refused")
+    update_agents(&mut federation, &workloads).await
 }
 
 /// The replacement of all daemons, under load.
@@ -120,7 +101,7 @@ struct Rollout<'a> {
     federation: &'a mut Federation,
     operator: &'a Operator,
     traffic: &'a Traffic,
-    /// The earlier release.
+    /// The previous release.
     old: &'a UserCli,
     /// Number of acknowledged writes before each step.
     between: usize,
@@ -130,21 +111,12 @@ struct Rollout<'a> {
 
 impl Rollout<'_> {
     /// Updates all daemons, and the agent of the first site's cluster `idle`. Returns true if the
-    /// current version has a newer log format than the earlier release.
-    async fn run(&mut self, idle: usize, can_go_back: bool) -> Result<bool> {
+    /// current version has a newer log format than the previous release.
+    async fn run(&mut self, idle: usize) -> Result<bool> {
         let new = self.federation.cli.clone();
         self.step(0, &new).await?;
-        update_agent(&new, &mut self.federation.sites[0].clusters[idle])?;
-
-        // Release 0.4, with log format 7, is the last one that deletes claims.
-        let tries_claim = plan(self.federation, &[0, 5])?["switchedOn"] == 7;
-        if tries_claim {
-            refuses_deletion(self.federation, self.old).await?;
-        }
+        update_image(self.federation, idle).await?;
         self.step(1, &new).await?;
-        if tries_claim {
-            new.run(&["--context", "s1", "delete", "workload", STORING, "--yes"])?;
-        }
 
         let has_new_format = knows_newer_format(self.federation)?;
         if has_new_format {
@@ -152,19 +124,12 @@ impl Rollout<'_> {
         }
         self.step(LAST, &new).await?;
 
-        if can_go_back {
-            println!("going back to the earlier release at one site");
-            self.step(LAST, self.old).await?;
-            if has_new_format {
-                refuses_new_format(self.federation, LAST)?;
-            }
-            self.step(LAST, &new).await?;
+        println!("going back to the previous release at one site");
+        self.step(LAST, self.old).await?;
+        if has_new_format {
+            refuses_new_format(self.federation, LAST)?;
         }
-
-        if tries_claim {
-            wait_for_claim(self.federation, 1).await?;
-            println!("behind an updated daemon, the earlier agent has kept the claim");
-        }
+        self.step(LAST, &new).await?;
         Ok(has_new_format)
     }
 
@@ -200,8 +165,7 @@ async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<Stri
     Ok(names)
 }
 
-/// Checks that the newest log format stays off while the daemon of `old` does not know it, and that
-/// a command of a later format is refused.
+/// Checks that the newest log format stays off while the daemon of `old` does not know it.
 fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
     let name = &federation.sites[old].name;
     let refusal = federation
@@ -213,25 +177,8 @@ fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
         refusal.contains("cannot be switched on yet") && refusal.contains(&format!("({name})")),
         "{refusal}"
     );
-    println!("while {name} runs the earlier release, newer formats stay off");
-
-    // Format 8 has no new command for people.
-    if plan(federation, &[0, 5])?["switchedOn"].as_u64() >= Some(7) {
-        return Ok(());
-    }
-    let refusal =
-        announce_absence(federation).err().context("a command of a later format was accepted")?;
-    ensure!(format!("{refusal:#}").contains("verbund federation upgrade"), "{refusal:#}");
-    println!("their commands are refused");
+    println!("while {name} runs the previous release, newer formats stay off");
     Ok(())
-}
-
-/// Submits a command of log format 7.
-fn announce_absence(federation: &Federation) -> Result<()> {
-    federation
-        .cli
-        .run(&["--context", "s1", "node", "away", "0.1", "--for", "10s", "--yes"])
-        .map(drop)
 }
 
 /// Returns the output of `federation upgrade --dry-run`, which must end with one of `codes`.
@@ -261,8 +208,8 @@ fn raise_format(federation: &Federation) -> Result<()> {
     Ok(())
 }
 
-/// Applies and deletes a workload with the earlier command line, through the first site's daemon,
-/// which is updated. The earlier agent of the second site must start and stop it.
+/// Applies and deletes a workload with the previous command line, through the first site's daemon,
+/// which is updated. The previous agent of the second site must start and stop it.
 async fn use_old_client_and_agent(
     federation: &Federation,
     old: &UserCli,
@@ -279,20 +226,19 @@ async fn use_old_client_and_agent(
         until_async(&what, BOUND, look).await.with_context(|| federation.logs())
     };
 
-    old.run(&["--context", "s1", "apply", "-f", &write_workload(federation, name, None)?])?;
+    old.run(&["--context", "s1", "apply", "-f", &write_workload(federation, name)?])?;
     serves_on(1).await?;
 
     old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
     serves_on(0).await?;
     println!(
-        "the earlier command line applied and deleted {name}, and the earlier agent started and stopped it"
+        "the previous command line applied and deleted {name}, and the previous agent started and stopped it"
     );
     Ok(())
 }
 
-/// Writes the document of a workload for the second site, and returns its path. `object` is added
-/// to its manifests.
-fn write_workload(federation: &Federation, name: &str, object: Option<Value>) -> Result<String> {
+/// Writes the document of a workload for the second site, and returns its path.
+fn write_workload(federation: &Federation, name: &str) -> Result<String> {
     // A simulated cluster starts no containers, so the sink is never contacted.
     let (mode, sink) = (verbund_sites::Mode::Parallel, (Ipv4Addr::LOCALHOST, 0).into());
     let sample = Sample {
@@ -305,51 +251,10 @@ fn write_workload(federation: &Federation, name: &str, object: Option<Value>) ->
     let mut document = sample.document();
     document["spec"]["standby"] = Value::Null;
     document["spec"]["requirements"]["sites"] = json!([federation.sites[1].name]);
-    document["spec"]["manifests"].as_array_mut().context("no manifests")?.extend(object);
 
     let file = federation.cli.text("mixed.json");
     std::fs::write(&file, document.to_string())?;
     Ok(file)
-}
-
-/// Checks that a workload with a claim is not deleted while its site runs the earlier daemon.
-async fn refuses_deletion(federation: &Federation, old: &UserCli) -> Result<()> {
-    let claim = json!({
-        "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" },
-        "spec": { "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Mi" } } },
-    });
-    let file = write_workload(federation, STORING, Some(claim))?;
-    old.run(&["--context", "s1", "apply", "-f", &file])?;
-    wait_for_claim(federation, 0).await?;
-
-    let say = |words: &[&str]| federation.cli.say(&[&["--context", "s1"], words].concat());
-    let file = write_workload(federation, "successor", None)?;
-    let deleted = say(&["delete", "workload", STORING, "--yes"])?;
-    let pruned = say(&["apply", "-f", &file, "--prune", STORING])?;
-    for said in [deleted, pruned] {
-        ensure!(said.code == 2 && said.err.contains("--accept data-loss"), "{}", said.all());
-    }
-
-    let said = say(&["get", "workloads"])?;
-    ensure!(said.out.contains(STORING) && !said.out.contains("successor"), "{}", said.all());
-    println!("beside the earlier daemon, a workload with a claim is neither deleted nor pruned");
-    Ok(())
-}
-
-/// Waits until the agent lists the claim, and `describe` has this exit code.
-async fn wait_for_claim(federation: &Federation, code: i32) -> Result<()> {
-    let is_listed = || async {
-        let said = federation.cli.say(&["--context", "s1", "describe", "workload", STORING])?;
-        let has_claim = |line: &str| line.contains("Claim data") && line.contains("Bound");
-        ensure!(said.code == code && said.out.lines().any(has_claim), "{}", said.all());
-        Ok(())
-    };
-    until_async("the claim at the earlier agent", BOUND, is_listed).await.map(drop)
-}
-
-fn set_timings(federation: &Federation, timings: &[&str]) -> Result<()> {
-    let set = ["--context", COORDINATOR, "federation", "set-timings", "--yes"];
-    federation.cli.run(&[&set, timings].concat()).map(drop)
 }
 
 /// Returns the current placements.
@@ -417,12 +322,46 @@ async fn judge(federation: &Federation, author: &Author, history: &History) -> R
     Ok(())
 }
 
+/// Restarts an agent of the first site as a Deployment does that only got a new image: with an
+/// empty data directory, and with the arguments of the previous release's chart. Only
+/// `--leader-elect` is missing, because it needs Kubernetes.
+async fn update_image(federation: &mut Federation, cluster: usize) -> Result<()> {
+    let cluster = &mut federation.sites[0].clusters[cluster];
+    cluster.terminate()?;
+    let enrolment = cluster.agent_dir().with_extension("enrolment");
+    std::fs::rename(cluster.agent_dir(), &enrolment)?;
+    std::fs::rename(enrolment.join("keys/agent.key"), enrolment.join("agent.key"))?;
+    std::fs::create_dir(cluster.agent_dir())?;
+
+    // SKEW(0.5): its chart starts the agent by this name.
+    cluster.command = ["agent", "run"];
+    let (desk, metrics) = (Ports::free()?, Ports::free()?);
+    cluster.driver.extend([
+        format!("--enrolment={}", enrolment.display()),
+        format!("--guard-listen=127.0.0.1:{desk}"),
+        format!("--guard-desk=127.0.0.1:{desk},127.0.0.2:{desk}"),
+        "--guard-image=verbund.example/verbund:1".to_owned(),
+        format!("--metrics-listen=127.0.0.1:{metrics}"),
+    ]);
+    let before = std::fs::read(cluster.log())?.len();
+    cluster.launch(&federation.cli)?;
+
+    let has_lease = || async {
+        let log = std::fs::read_to_string(cluster.log())?;
+        ensure!(log[before..].contains("lease acquired"), "{}", cluster.log_tail());
+        Ok(())
+    };
+    until_async("the updated agent holding its lease", BOUND, has_lease).await?;
+    println!("the current agent runs with the arguments of the previous release's chart");
+    Ok(())
+}
+
 fn update_agent(cli: &UserCli, cluster: &mut Cluster) -> Result<()> {
     cluster.terminate()?;
     cluster.launch(cli)
 }
 
-/// Replaces all agents of the earlier release. Simulated clusters end with their agents, so
+/// Replaces all agents of the previous release. Simulated clusters end with their agents, so
 /// workloads restart.
 async fn update_agents(federation: &mut Federation, workloads: &[String]) -> Result<()> {
     let cli = federation.cli.clone();
