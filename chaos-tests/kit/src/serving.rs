@@ -10,7 +10,7 @@ use crate::author::now;
 use crate::cluster::Cluster;
 
 /// Written by an agent when a workload starts to serve in its simulated cluster.
-const SERVES: &str = "serves in the simulated cluster";
+pub const SERVES: &str = "serves in the simulated cluster";
 /// Written when it no longer serves.
 const ENDED: &str = "workload stopped serving in the simulated cluster";
 /// Written by the kit when it kills an agent, which also ends its simulated cluster.

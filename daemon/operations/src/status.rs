@@ -20,7 +20,7 @@ pub use machine::{own_site_excluded, with_own};
 pub use placings::issues as issues_of_placings;
 use serde::Serialize;
 pub use standbys::gaps as standby_gaps;
-pub use survey::{Survey, format_alarm};
+pub use survey::{FORMAT_TOO_OLD, Survey, format_alarm};
 pub use verbund_api::silence::{HEARD_MS, SILENT_MS};
 use verbund_api::status::{NO_LEASE, Notice, Role, SiteStatus};
 use verbund_api::{Status, size};

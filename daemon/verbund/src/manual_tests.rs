@@ -427,6 +427,7 @@ fn notices() -> BTreeSet<String> {
     names.insert(verbund_api::status::NO_LEASE.to_owned());
     names.insert(verbund_api::status::HOSTS_SHARED.to_owned());
     names.insert(verbund_api::status::NAMESPACE_KEYS_KEPT.to_owned());
+    names.insert(verbund_operations::status::FORMAT_TOO_OLD.to_owned());
     names.extend([verbund_join::CA_ENDED, verbund_join::client::CLOCKS_DIFFER].map(str::to_owned));
     names
 }

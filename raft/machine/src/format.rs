@@ -38,65 +38,63 @@ pub const FORMAT: u32 = 9;
 pub const MIN_FORMAT: u32 = 8;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
-pub const LISTED_RELEASES: u32 = 8;
+pub(crate) const LISTED_RELEASES: u32 = 8;
 /// From this format on, a stalled node loses its vote, and lost or stalled nodes do not add to the
 /// number of voters.
-pub const STALLED_LOSE_VOTES: u32 = 8;
+pub(crate) const STALLED_LOSE_VOTES: u32 = 8;
 /// From this format on, a workload keeps its customer until the customer withdraws its consent.
 pub(crate) const CONSENT_BINDS_CUSTOMER: u32 = 8;
 /// From this format on, agents report the data in their clusters. Plans follow it, and it keeps the
 /// secrets of a deleted workload.
-pub const STORED_DATA: u32 = 8;
+pub(crate) const STORED_DATA: u32 = 8;
 /// From this format on, agents report only changes of their observations, and the leader confirms
 /// the rest.
-pub const QUIET_AGENTS: u32 = 8;
+pub(crate) const QUIET_AGENTS: u32 = 8;
 /// From this format on, directives order repairs, and a new anchor does not wait for lost sites.
-pub const REPAIRS: u32 = 8;
+pub(crate) const REPAIRS: u32 = 8;
 /// From this format on, workloads have [higher limits](crate::limits::WorkloadLimits) and
 /// `data.configMaps`, and kinds may have any name that Kubernetes allows.
-pub const SUITES: u32 = 8;
+pub(crate) const SUITES: u32 = 8;
 /// From this format on, manifests can be in bundles, and a site can seal any secret that it has for
 /// its own new key.
-pub const BUNDLES: u32 = 8;
+pub(crate) const BUNDLES: u32 = 8;
 
 /// From this format on, the state records the outages of workloads.
-pub const OUTAGES: u32 = 8;
+pub(crate) const OUTAGES: u32 = 8;
 /// From this format on, workloads have `data.snapshots`, and agents report about snapshots.
-pub const SNAPSHOTS: u32 = 8;
+pub(crate) const SNAPSHOTS: u32 = 8;
 /// From this format on, the last pass of a move has [its own limit](crate::limits::move_limit), and
 /// a copy that leaves its `rpo` during a move does not end it.
-pub const MOVE_LIMITS: u32 = 8;
+pub(crate) const MOVE_LIMITS: u32 = 8;
 /// From this format on, the policy `federation` can restrict reads, and sets budgets.
-pub const NEED_TO_KNOW: u32 = 8;
+pub(crate) const NEED_TO_KNOW: u32 = 8;
 /// From this format on, a host name in manifests belongs to one organisation, and a namespace gets
 /// only the labels and annotations that its cluster allows.
-pub const NEIGHBOURS: u32 = 8;
+pub(crate) const NEIGHBOURS: u32 = 8;
 /// From this format on, a workload that breaks a binding rule gets an incident, and can have an
 /// exception from any rule.
-pub const RULES_OF_WORKLOADS: u32 = 8;
+pub(crate) const RULES_OF_WORKLOADS: u32 = 8;
 /// From this format on, no person or branch can use up the sign-ins of the others.
 pub(crate) const SHARES_OF_SIGN_INS: u32 = 8;
-/// From this format on, a site can have a hosting.
-pub const HOSTING: u32 = 8;
 /// From this format on, agents report measurements of databases.
-pub const DATABASE_CHECKS: u32 = 7;
+pub(crate) const DATABASE_CHECKS: u32 = 7;
 /// From this format on, workloads have `data.volumes` and `data.secrets`.
-pub const DATA_COPIES: u32 = 7;
+pub(crate) const DATA_COPIES: u32 = 7;
 /// From this format on, the state contains evidence about rules, and exceptions from them.
-pub const RULES: u32 = 7;
+pub(crate) const RULES: u32 = 7;
 /// From this format on, users can have the role `portal`, and write sign-ins.
-pub const SIGN_INS: u32 = 7;
+pub(crate) const SIGN_INS: u32 = 7;
 /// From this format on, workloads have `hold`, changes can cover releases, and a session beyond the
 /// limit ends the oldest one.
-pub const RELEASES: u32 = 7;
+pub(crate) const RELEASES: u32 = 7;
 /// From this format on, orders have a history with sealed messages, and steps can name the digest
 /// of an offer. A change of the sites alone needs no approval, a minimum term binds the plan, and a
 /// refused change is rolled back.
-pub const ORDER_HISTORY: u32 = 7;
+pub(crate) const ORDER_HISTORY: u32 = 7;
 /// From this format on, statements do not count time without a quorum or an agent as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
-pub const ORDERS: u32 = 6;
+pub(crate) const ORDERS: u32 = 6;
 /// From this format on, the state keeps the owner of a deleted workload. No other organisation can
 /// use its name.
 pub(crate) const LAST_OWNERS: u32 = 6;

@@ -67,10 +67,7 @@ pub use coordinators::DeclaredLost;
 pub use due::RESEALING_TIME;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
-pub use format::{
-    DATA_COPIES, DATABASE_CHECKS, FORMAT, MIN_FORMAT, ORDER_HISTORY, OUTAGES, RELEASES, RULES,
-    RULES_OF_WORKLOADS, SIGN_INS, STALLED_LOSE_VOTES, STORED_DATA,
-};
+pub use format::{FORMAT, MIN_FORMAT};
 pub use hosting_plan::{HostedCopy, HostingEffect, HostingPlan};
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;

@@ -191,7 +191,7 @@ impl State {
     }
 
     /// Returns true if sealed manifests may have only the hosts that their workload claims. Those
-    /// from before [`NEIGHBOURS`] may have any, until they are sealed again.
+    /// from before `NEIGHBOURS` may have any, until they are sealed again.
     #[must_use]
     pub fn binds_sealed_hosts(&self, workload: &WorkloadName, secret: &SecretName) -> bool {
         let is_established = |row: &Established| {
@@ -217,7 +217,7 @@ impl State {
         (self.format() >= NEIGHBOURS).then_some(allowed)
     }
 
-    /// Returns the keys that namespaces have only because they had them before [`NEIGHBOURS`].
+    /// Returns the keys that namespaces have only because they had them before `NEIGHBOURS`.
     #[must_use]
     pub fn kept_namespace_keys(&self) -> Vec<(&Workload, &Cluster, BTreeSet<String>)> {
         let mut all = Vec::new();

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
+use verbund_kit::serving::SERVES;
 use verbund_kit::{Process, Said, UserCli, audit, author, clock, until_blocking};
 use verbund_machine::{FORMAT, MIN_FORMAT};
 
@@ -51,6 +52,8 @@ fn check(version: &str, format: u32) -> Result<()> {
             let said = stored.say(WRITE)?;
             let names_remedy = said.err.contains("verbund federation upgrade");
             ensure!(said.code == 1 && names_remedy, "a write in format {format}: {}", said.all());
+            let log = stored.run_agent_until("verbund federation upgrade")?;
+            ensure!(!log.contains(SERVES), "an agent in format {format}: {log}");
         }
         if !has_backups {
             stored.run("--context sued backup create --out whole.backup")?;
@@ -60,6 +63,7 @@ fn check(version: &str, format: u32) -> Result<()> {
         stored.compare("", |_| true).context("in the newest format")?;
         stored.run_checks()?;
         stored.run(WRITE)?;
+        stored.run_agent_until(SERVES)?;
         stored.run("--context sued audit export --out new.export")?;
         let report = stored.json(&format!("audit verify new.export --federation {}", stored.id))?;
         ensure!(report["anchoredTo"] == "genesis", "{report}");
@@ -152,6 +156,22 @@ impl Stored {
             self.cli.run(&Vec::from_iter(read.split(' ')))
         })?;
         Ok(daemons)
+    }
+
+    /// Runs the stored agent on a simulated cluster until it logs a text. Returns the log.
+    fn run_agent_until(&self, text: &str) -> Result<String> {
+        let log = tempfile::NamedTempFile::new()?;
+        let mut folders = SITES.iter().map(|site| format!("{site}/agent"));
+        let folder = folders.find(|folder| self.cli.path(folder).is_dir()).context("no agent")?;
+        let arguments = ["cluster", "agent", "--data-dir", &folder, "--simulated"];
+        let mut agent = self.cli.spawn(&arguments, log.path())?;
+
+        until_blocking(&format!("the agent logging {text}"), BOUND, || {
+            agent.expect_running()?;
+            let log = fs::read_to_string(&log)?;
+            ensure!(log.contains(text), "{log}");
+            Ok(log)
+        })
     }
 
     /// Two coordinators switch on the newest format, in as many rounds as that takes.

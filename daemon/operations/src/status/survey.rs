@@ -14,7 +14,7 @@ use crate::members::upgrade;
 use crate::workloads::kept::Stored;
 
 /// The alarm that the log format in use is below [`MIN_FORMAT`].
-const FORMAT_TOO_OLD: &str = "format-too-old";
+pub const FORMAT_TOO_OLD: &str = "format-too-old";
 
 pub struct Survey {
     /// The status of the node that answers, with [`format_alarm`] among its alarms.

@@ -23,6 +23,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (521, "clocks-jumped"),
     (522, "log-time-ahead"),
     (523, "voter-waits"),
+    (524, "format-too-old"),
     (601, "no-leader"),
     (602, "clocks-differ"),
     (603, "directives-not-heard"),
