@@ -6,6 +6,7 @@ use verbund_model::resource::{DatabaseCheck, Lag, Measurement, WalEnd};
 
 use super::lag::LagMeter;
 use super::*;
+use crate::desired::Measuring;
 
 const ROUND: u64 = 12;
 
