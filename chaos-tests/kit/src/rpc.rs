@@ -56,6 +56,7 @@ impl Rpc {
             metadata.insert("verbund-generation", "0".parse()?);
             metadata.insert("verbund-from", says.from.to_string().parse()?);
             metadata.insert("verbund-to", says.to.to_string().parse()?);
+            metadata.insert("verbund-start", "0".parse()?);
         }
         let path = PathAndQuery::try_from(path)?;
         Ok(grpc.unary(request, path, Raw).await.map(tonic::Response::into_inner))

@@ -128,6 +128,7 @@ mod tests {
                     { "node": 2, "role": "follower", "connected": false, "lastSeenMs": seen, "matched": 42 } ] }],
             "voters": [1], "learners": [], "head": null, "checkpoint": 0, "certificateNotAfter": null,
             "disk": { "total": 2, "free": 2, "lowWater": 1, "writesRefused": false },
+            "coordinators": { "version": 1, "threshold": 1, "keys": [] },
             "notes": [], "warnings": [], "alarms": [],
         }))
         .unwrap()

@@ -9,6 +9,7 @@ mod chain;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
@@ -24,6 +25,7 @@ use crate::peer_query::{PeerQuery, reachable};
 use crate::retention::{self, drop_expired_gaps, limit};
 use crate::start::waiting;
 pub use chain::Chain;
+use chain::{Hashes, follow};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Time limit for one part, so that a peer cannot stall the copy by sending slowly.
@@ -39,15 +41,16 @@ pub async fn run(
     mut stop: watch::Receiver<bool>,
 ) {
     let work = async {
+        let mut guesses = BTreeMap::new();
         loop {
-            if !chain.start.gaps().is_empty() {
-                let has_given_up = node.is_disk_low()
-                    && retention::days(&node, keep_days).is_some_and(|days| give_up(&node, days));
-                if has_given_up {
-                    begin_here(&node, "the disk is too small for the expired records").await;
-                } else {
-                    fill(&node, &chain).await;
-                }
+            if chain.start.gaps().is_empty() {
+                guesses.clear();
+            } else if node.is_disk_low()
+                && retention::days(&node, keep_days).is_some_and(|days| give_up(&node, days))
+            {
+                begin_here(&node, "the disk is too small for the expired records").await;
+            } else {
+                fill(&node, &chain, &mut guesses).await;
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
@@ -59,13 +62,14 @@ pub async fn run(
 }
 
 /// Fetches the missing records, from one peer after the other.
-async fn fill(node: &NodeHandle, chain: &Chain) {
+async fn fill(node: &NodeHandle, chain: &Chain, guesses: &mut BTreeMap<NodeId, Hashes>) {
     let mut peers: Vec<NodeId> = reachable(node).into_iter().collect();
     peers.shuffle(&mut rand::rng());
+    peers.sort_by_key(|peer| guesses.get(peer).is_none_or(BTreeMap::is_empty));
 
     let (mut lacking, mut failure) = (0, None);
     for peer in peers {
-        match fill_from(&Peer { node, peer }, chain).await {
+        match fill_from(&Peer { node, peer }, chain, guesses.entry(peer).or_default()).await {
             Ok(true) => {
                 tracing::info!("fetched missing audit records from other nodes");
                 return;
@@ -122,7 +126,7 @@ trait Link {
     /// Returns `None` if the peer lacks some of the records, and only the first ones if all are too
     /// large for one answer.
     async fn records(&self, range: Range<u64>) -> io::Result<Option<Vec<Vec<u8>>>>;
-    /// Returns `None` if the peer does not know the hash.
+    /// Returns `None` if the peer does not know the hash, because its archive starts later.
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>>;
 }
 
@@ -151,7 +155,7 @@ impl Link for Peer<'_> {
 }
 
 /// Fills all gaps from one peer. Returns false if it lacks records. Parts that were added stay.
-async fn fill_from(link: &impl Link, chain: &Chain) -> io::Result<bool> {
+async fn fill_from(link: &impl Link, chain: &Chain, guesses: &mut Hashes) -> io::Result<bool> {
     // Later records are of no use for an export without the first one.
     let Some(first) = chain.start.gaps().first().map(|gap| gap.start) else { return Ok(true) };
     if link.records(first..first + 1).await?.is_none() {
@@ -169,8 +173,39 @@ async fn fill_from(link: &impl Link, chain: &Chain) -> io::Result<bool> {
             part.start += wanted / 2;
         };
 
-        let Some(before) = link.chain_before(part.start).await? else { return Ok(false) };
-        chain.add(part, before, &records, link.own_head()).await?;
+        let before = match link.chain_before(part.start).await? {
+            Some(hash) => Some(hash),
+            None => guess(link, chain, guesses, first..part.start).await?,
+        };
+        let Some(before) = before else { return Ok(false) };
+
+        chain
+            .add(part, before, &records, link.own_head())
+            .await
+            .inspect_err(|_| guesses.clear())?;
     }
     Ok(true)
+}
+
+/// Computes the chain's hash after `range` from the records of a peer that cannot name it.
+/// `guesses` keeps the hashes on the way, so that this reads the history only once.
+async fn guess(
+    link: &impl Link,
+    chain: &Chain,
+    guesses: &mut Hashes,
+    range: Range<u64>,
+) -> io::Result<Option<Hash>> {
+    let (mut next, mut hash) = match guesses.range(..=range.end).next_back() {
+        Some((next, hash)) => (*next, *hash),
+        None => (range.start, chain.before(range.start).await.map_err(io::Error::other)?),
+    };
+
+    while next < range.end {
+        let end = chain.part_end(next).min(range.end);
+        let Some(records) = link.records(next..end).await? else { return Ok(None) };
+        let end = end.min(next + SMALL_PART.max(records.len() as u64));
+        (hash, next) = (waiting(|| follow(hash, next..end, records.iter().map(Ok)))?, end);
+        guesses.insert(next, hash);
+    }
+    Ok(Some(hash))
 }

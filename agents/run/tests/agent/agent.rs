@@ -42,7 +42,8 @@ async fn only_changes_are_reported() {
     tokio::time::sleep(Duration::from_secs(300)).await;
     let told = &fixture.commands()[before..];
     assert!(
-        !told.is_empty() && told.iter().all(|command| matches!(command, Command::Observe { .. })),
+        !told.is_empty()
+            && told.iter().all(|command| matches!(command, Command::UpdateObservation(_))),
         "{told:?}"
     );
 }
@@ -509,6 +510,7 @@ async fn unreachable_cluster_is_reported_as_not_ready() {
     let told = |f: &Fixture, wanted: bool| {
         f.commands().iter().rev().find_map(|command| match command {
             Command::Observe { observation, .. } => Some(observation.ready),
+            Command::UpdateObservation(update) => Some(update.ready),
             _ => None,
         }) == Some(wanted)
     };

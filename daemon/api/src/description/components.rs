@@ -49,6 +49,10 @@ pub fn headers() -> Value {
             "description": "The version of a resource in quotes, or the index of the state for a list.",
             "schema": {"type": "string", "pattern": "^\".*\"$"},
         },
+        "Verbund-Format": {
+            "description": "The newest log format that the daemon knows.",
+            "schema": {"type": "string", "pattern": "^[0-9]+$"},
+        },
         "Verbund-Request": {
             "description": "Id of the request, also in the daemon's log.",
             "schema": {"type": "string"},

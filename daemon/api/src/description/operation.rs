@@ -194,9 +194,9 @@ impl<'a> Operation<'a> {
     }
 }
 
-/// Returns an answer without a body. Every answer has the header `Verbund-Request`.
+/// Returns an answer without a body. Every answer has two headers besides the given ones.
 fn response(description: &str, headers: &[&str]) -> Value {
-    let named = headers.iter().chain(&["Verbund-Request"]);
+    let named = headers.iter().chain(&["Verbund-Format", "Verbund-Request"]);
     let headers: Map<String, Value> = named
         .map(|name| ((*name).to_owned(), json!({"$ref": format!("#/components/headers/{name}")})))
         .collect();

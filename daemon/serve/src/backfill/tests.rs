@@ -67,7 +67,7 @@ impl Node {
     }
 
     async fn fill_from(&self, source: &Source) -> io::Result<bool> {
-        fill_from(source, &self.chain).await
+        fill_from(source, &self.chain, &mut Hashes::new()).await
     }
 }
 
@@ -77,15 +77,14 @@ struct Source {
     node: Node,
     /// The number of records after which the link breaks.
     budget: Cell<u64>,
-    /// The hash that it names for the chain before each record, instead of the true one.
-    forged_chain: Option<fn(u64) -> Hash>,
+    names_no_hash: bool,
     /// Changes the part that begins with record 17.
     lie: Lie,
 }
 
 impl Source {
     fn of(node: Node) -> Self {
-        Self { node, budget: Cell::new(u64::MAX), forged_chain: None, lie: |_| {} }
+        Self { node, budget: Cell::new(u64::MAX), names_no_hash: false, lie: |_| {} }
     }
 
     fn whole() -> Self {
@@ -112,7 +111,7 @@ impl Link for Source {
 
     async fn chain_before(&self, index: u64) -> io::Result<Option<Hash>> {
         let hash = self.node.chain.for_peer(index).await.map_err(io::Error::other)?;
-        Ok(self.forged_chain.map(|forge| forge(index)).or(hash))
+        Ok(hash.filter(|_| !self.names_no_hash))
     }
 }
 
@@ -158,15 +157,23 @@ async fn lying_peer_plants_no_record() {
 async fn consistent_forgery_of_the_history_is_rejected() {
     // The hashes are computed from the forged records, so they match each other.
     let lie: Lie = |part| part[3] = AuditRecord { time: 7, ..record(20) }.to_bytes();
-    let forged_chain = |index| {
-        let forged = |at| if at == 20 { AuditRecord { time: 7, ..record(at) } } else { record(at) };
-        (0..index).fold(chain_start(GENESIS), |hash, at| forged(at).chain(&hash))
-    };
-    let source = Source { forged_chain: Some(forged_chain), lie, ..Source::whole() };
+    let source = Source { names_no_hash: true, lie, ..Source::whole() };
     let node = Node::with(44..RECORDS);
 
     assert_eq!(node.fill_from(&source).await.unwrap_err().kind(), io::ErrorKind::InvalidData);
     assert_eq!(node.store.archive().segments()[0].first, 44);
+}
+
+#[tokio::test]
+async fn copy_from_a_peer_that_names_no_hash_survives_broken_links() {
+    let source = Source { names_no_hash: true, ..Source::whole() };
+    let (node, mut guesses) = (Node::with(44..RECORDS), Hashes::new());
+    let mut breaks = 0;
+    for _ in 0..12 {
+        source.budget.set(13);
+        breaks += u32::from(fill_from(&source, &node.chain, &mut guesses).await.is_err());
+    }
+    assert!(node.is_whole() && breaks > 5, "{breaks}");
 }
 
 #[tokio::test]
@@ -178,9 +185,12 @@ async fn peer_without_the_first_record_is_skipped() {
 #[tokio::test]
 async fn large_segment_is_copied_in_smaller_parts() {
     let with = |records: Range<u64>| Node::with_options(StoreOptions::default(), records);
-    let (source, node) = (Source::of(with(0..1000)), with(990..1000));
-    assert!(node.fill_from(&source).await.unwrap());
-    assert!(node.read(0..1000) == source.node.read(0..1000));
+    for names_no_hash in [false, true] {
+        let source = Source { names_no_hash, ..Source::of(with(0..1000)) };
+        let node = with(990..1000);
+        assert!(node.fill_from(&source).await.unwrap());
+        assert!(node.read(0..1000) == source.node.read(0..1000));
+    }
 }
 
 #[tokio::test]

@@ -45,7 +45,7 @@ fn wrong_values_are_explained_in_german() {
         (&["resume", "site", "Nord!"], "ist kein gültiger Name"),
         (&["update", "site", "nord", "--land", "NDS"], "ist kein Land"),
         (&["node", "back", "7"], "keine Knotenkennung"),
-        (&["describe", "proposal", "abc"], "Mindestens"),
+        (&["approve", "site", "nord", "--hash", "abc"], "Mindestens"),
         (&["coordinator", "replace", "eins", "--key", "x"], "keine ganze Zahl"),
         (&["resume", "site", "nord", "sued"], "sued"),
     ] {

@@ -258,6 +258,7 @@ pub async fn call_raft(
         (header::GENERATION, "0".to_owned()),
         (header::FROM, claimed.to_string()),
         (header::TO, node.to_string()),
+        (header::START, "0".to_owned()),
     ];
     for (name, value) in values {
         if let Ok(value) = value.parse() {
