@@ -75,7 +75,6 @@ pub struct DesiredCopy {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stored: Option<Vec<StoredObject>>,
     /// The excluded organisations. Only their workloads are handed over.
-    #[serde(default)]
     pub excluded: Arc<[OrgName]>,
 }
 
@@ -129,7 +128,6 @@ pub struct DesiredDatabase {
     pub synchronous: bool,
     /// `None` until the database has accepted writes.
     pub replication: Option<Replication>,
-    #[serde(default)]
     pub measuring: Measuring,
 }
 

@@ -270,8 +270,8 @@ impl Watch {
                 if commit.index < self.desired.index || commit.whole == self.began {
                     return Err(nonsense("received an outdated state, or one out of order"));
                 }
-                // SKEW(0.5): its daemons also send a state below that format.
-                if !commit.takes_updates {
+                // SKEW(0.5): its daemons name no version, and also send a state below format 8.
+                if commit.protocol == 0 && !commit.takes_updates {
                     return Err(LinkError::Refused(NEEDS_UPGRADE.to_owned()));
                 }
 
@@ -382,6 +382,7 @@ impl Sent {
             cluster_kinds: serde_json::to_vec(&desired.cluster_kinds)?,
             whole: !self.began,
             takes_updates: true,
+            protocol: PROTOCOL,
         })));
 
         self.began = true;
@@ -405,7 +406,7 @@ mod tests {
         let desired = Desired::nothing("one".parse().unwrap());
         let mut message = Sent::default().difference(&desired).unwrap().remove(0);
         if let Some(watch_message::Message::Commit(commit)) = &mut message.message {
-            commit.takes_updates = false;
+            (commit.takes_updates, commit.protocol) = (false, 0);
         }
 
         let decoder = tonic_prost::ProstDecoder::default();

@@ -181,7 +181,7 @@ impl Site {
         Ok(())
     }
 
-    /// Creates the site's keys. `more` are further arguments of `verbund init`.
+    /// Creates the site's keys. `more` are further arguments of `verbund keys init`.
     pub fn init(&self, cli: &UserCli, more: &[&str]) -> Result<()> {
         let data = self.data_dir().display().to_string();
         let init =

@@ -461,6 +461,12 @@ mod tests {
 
     use super::*;
 
+    // SKEW(0.5): its daemons refuse a watch that names a later kind.
+    #[test]
+    fn watch_names_only_kinds_of_the_previous_release() {
+        assert_eq!(Kind::ALL.iter().filter(|kind| is_mirrored(**kind)).count(), 63);
+    }
+
     #[test]
     fn outdated_status_reports_sites_as_silent() {
         let status = verbund_operations::status::example();

@@ -140,7 +140,7 @@ pub async fn watch<F: Federation>(
 fn kinds(asked: Option<&str>) -> Result<Vec<Kind>, Problem> {
     let Some(asked) = asked else { return Ok(Kind::ALL.to_vec()) };
     let find = |text: &str| Kind::ALL.iter().find(|k| k.plural() == text).copied();
-    let found: Option<Vec<Kind>> = asked.split(',').take(64).map(find).collect();
+    let found: Option<Vec<Kind>> = asked.split(',').map(find).collect();
     let mut found = found.ok_or_else(|| {
         let all = Kind::ALL.iter().map(|k| k.plural()).collect::<Vec<_>>().join(", ");
         bad_query("kinds", || t!("problem-query-kinds", kinds = all.as_str()))

@@ -44,8 +44,7 @@ pub fn pattern(text: &str) -> Result<String, String> {
 
 /// Returns the workloads that match a pattern and are not in the documents. Only the organisations
 /// of the documents' workloads count, and workloads of orders never. Changes nothing. Fails if the
-/// document of such a workload is below one of the folders in `paths`, or if an older daemon may
-/// delete its data.
+/// document of such a workload is below one of the folders in `paths`.
 pub async fn preview(
     client: &Client,
     patterns: &[String],

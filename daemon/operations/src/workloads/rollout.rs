@@ -20,6 +20,7 @@ use verbund_texts::{listed, t};
 
 pub use self::wait::Step;
 use self::wait::Waiter;
+use crate::unread;
 use crate::workloads::apply::apply_workload;
 use crate::workloads::placing;
 use crate::workloads::prepare::Ready;
@@ -197,27 +198,33 @@ async fn ask(
     })
 }
 
-/// Returns why the last version is not ready in a cluster. `None` if it is, or if that is unknown.
+/// Returns why the last version is not ready in a cluster. `None` if it is, or if this author may
+/// not ask.
 pub(super) async fn why_not_ready(
     client: &Client,
     name: &WorkloadName,
     cluster: &ClusterName,
-) -> Option<String> {
-    let Ok(Heard::Progress(progress)) = ask(client, name, cluster).await else { return None };
+) -> Result<Option<String>, Failure> {
+    let progress = match unread::unless_forbidden(ask(client, name, cluster).await.map(Some))? {
+        Some(Heard::Progress(progress)) => progress,
+        Some(Heard::Nothing(reason)) => return Err(Failure::new(reason)),
+        None => return Ok(None),
+    };
 
-    match progress.phase {
+    Ok(match progress.phase {
         CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => {
             Some(reason.replace(char::is_control, " "))
         }
         CopyPhase::Pending | CopyPhase::Ready => None,
-    }
+    })
 }
 
 /// Asks the agents why active copies are not ready, which the log does not know for a bundle.
 pub async fn add_reasons(client: &Client, placement: &mut Placement) {
     for copy in placement.copies.iter_mut().filter(|copy| copy.role == CopyRole::Active) {
         if let CopyPhase::Starting { reason } | CopyPhase::Failed { reason } = &mut copy.phase
-            && let Some(whole) = why_not_ready(client, &placement.workload, &copy.cluster).await
+            && let Some(whole) =
+                unread::or_warn(why_not_ready(client, &placement.workload, &copy.cluster).await)
         {
             *reason = whole;
         }

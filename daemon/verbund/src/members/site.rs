@@ -187,17 +187,10 @@ pub async fn resume_site(app: &App, args: ResumeSite) -> Result<Exit, Failure> {
     let client = app.client()?;
     let exit = app.change(&client, suspension::resume(Member::Site(args.site.clone()))).await?;
 
-    match suspension::suspended_owner(&client, &args.site).await {
-        Ok(None) => {}
-        Ok(Some(owner)) => {
-            let (site, organisation) = (args.site.as_str(), owner.as_str());
-            warn(&t!("resume-owner-suspended", site = site, organisation = organisation));
-        }
-        // The change is made, so the command has not failed.
-        Err(failure) => {
-            say(&unread::text(&failure));
-            return Ok(Exit::Warnings);
-        }
+    // The change is made, so a failed read is only a warning.
+    if let Some(owner) = unread::or_warn(suspension::suspended_owner(&client, &args.site).await) {
+        let (site, organisation) = (args.site.as_str(), owner.as_str());
+        warn(&t!("resume-owner-suspended", site = site, organisation = organisation));
     }
     Ok(exit)
 }

@@ -196,8 +196,7 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
 
     let names = applied.iter().map(|(name, _)| name.clone()).collect();
     // The documents are applied, so a failed read is only a warning.
-    let advised =
-        say_unplaced(&client, &names).await.inspect_err(|failure| say(&unread::text(failure)));
+    unread::or_warn(say_unplaced(&client, &names).await);
     unfit_standbys(&client, names).await.iter().for_each(|text| say(text));
 
     if let Some(pace) = pace {
@@ -214,9 +213,6 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
             };
             (format!("{}/{}", Kind::Workload.plural(), one.name), word, result)
         }))?;
-    }
-    if advised.is_err() && report.exit == Exit::Ok {
-        report.exit = Exit::Warnings;
     }
     report.end()
 }

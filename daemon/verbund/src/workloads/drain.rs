@@ -91,8 +91,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
         // Uncordoning does not depend on this list.
         Err(failure) if !args.bring_back && !args.agreed.dry_run => {
             say(&unread::text(&failure));
-            app.change(&client, cordon(args.name, false)).await?;
-            return Ok(Exit::Warnings);
+            return app.change(&client, cordon(args.name, false)).await;
         }
         away => away?,
     };

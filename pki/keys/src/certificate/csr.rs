@@ -2,7 +2,7 @@
 //! requester holds it. Requested names and usages never get into a certificate.
 
 use rcgen::{CertificateParams, DistinguishedName};
-use verbund_model::{Algorithm, PublicKey};
+use verbund_model::{Algorithm, FileText, PublicKey};
 use x509_parser::certification_request::X509CertificationRequest;
 use x509_parser::cri_attributes::ParsedCriAttribute;
 use x509_parser::extensions::ParsedExtension;
@@ -10,6 +10,7 @@ use x509_parser::oid_registry::{OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SH
 use x509_parser::prelude::FromDer as _;
 
 use super::authority::{IssueError, encoding};
+use super::der::SEQUENCE;
 use super::key_adapter::KeyAdapter;
 use super::x509;
 use crate::custody::Signer;
@@ -64,11 +65,11 @@ impl ProvenKey {
 
         let form = |reason: String| CsrError::Form { reason };
         let decoded;
-        let der = if request.trim_ascii_start().starts_with(b"-----BEGIN") {
-            decoded = decode_pem(request)?;
-            &decoded[..]
-        } else {
+        let der = if request.first() == Some(&SEQUENCE) {
             request
+        } else {
+            decoded = decode_pem(&FileText::decode(request).lossy())?;
+            &decoded[..]
         };
 
         let (rest, csr) =
@@ -96,7 +97,7 @@ impl ProvenKey {
     }
 }
 
-fn decode_pem(request: &[u8]) -> Result<Vec<u8>, CsrError> {
+fn decode_pem(request: &str) -> Result<Vec<u8>, CsrError> {
     let form = |reason: String| CsrError::Form { reason };
     let mut blocks = pem::parse_many(request).map_err(|e| form(e.to_string()))?;
     let (Some(block), true) = (blocks.pop(), blocks.is_empty()) else {

@@ -35,7 +35,7 @@ pub(super) fn load(
         };
         let path = dir.join(segment.name());
 
-        // A crash or an earlier release can leave a file with only a header. A damaged file has no
+        // A crash can leave a file with only a header. A damaged file has no
         // readable records either, but it is longer and must stay.
         let is_blank =
             segment.is_empty() && fs::metadata(&path).is_ok_and(|file| file.len() <= HEAD as u64);

@@ -127,7 +127,8 @@ impl Facts {
 
         // A failover must not wait for an agent. Of several copies, the others keep running.
         if let ([only], false) = (&self.running[..], request.how == Move::Failover) {
-            self.not_ready = rollout::why_not_ready(client, name, only).await;
+            let not_ready = rollout::why_not_ready(client, name, only).await;
+            self.not_ready = self.or_note(not_ready);
         }
 
         if let (true, Some(copy), Some(target)) = (request.kept_files, &self.copy, self.target())

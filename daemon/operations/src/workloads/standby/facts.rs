@@ -276,7 +276,8 @@ impl Details {
     pub async fn ask_volumes(&mut self, client: &Client, facts: &Facts, standby: &ClusterName) {
         let copy = facts.data_copies.get(&self.workload.name);
         if let Some(copy) = copy.filter(|copy| copy.files_at(standby).is_current) {
-            self.volumes = volumes(client, copy, standby, WITH_STATUS).await.unwrap_or_default();
+            let read = volumes(client, copy, standby, WITH_STATUS).await;
+            self.volumes = crate::unread::or_warn(crate::unread::unless_forbidden(read));
         }
     }
 

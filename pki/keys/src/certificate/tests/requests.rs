@@ -41,6 +41,10 @@ fn openssl_requests_are_accepted_in_pem_and_der() {
         let key = ProvenKey::from_csr(&text).unwrap();
         let der = pem::parse(&text).unwrap().into_contents();
         assert_eq!(ProvenKey::from_csr(&der).unwrap(), key);
+
+        let marked = format!("\u{feff}{}", String::from_utf8(text).unwrap());
+        let utf_16: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        assert_eq!(ProvenKey::from_csr(&utf_16).unwrap(), key);
     }
 }
 

@@ -117,6 +117,7 @@ const fn may_precede_upgrade(command: &Command) -> bool {
         Command::OpenSession {}
             | Command::UpdateNode { .. }
             | Command::RemoveNode { .. }
+            | Command::DeclareLost { .. }
             | Command::AppointCoordinators { .. }
             | Command::WithdrawAppointment { .. }
             | Command::RevokeUserKey { .. }
