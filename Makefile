@@ -176,7 +176,8 @@ test-models:
 
 system-programs: helm
 	@.ci/install/chart-tools
-	$(need) openssl python3 python3-cryptography softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \
+	@.ci/install/python
+	$(need) openssl softhsm2 opensc docker-registry bind9 bind9-dnsutils unbound \
 	  chromium chromium-driver prometheus prometheus-alertmanager rsync stunnel4 faketime zstd
 
 test-system: system-programs
@@ -211,7 +212,8 @@ helm:
 	@.ci/install/helm
 
 test-clients: build
-	$(need) curl python3-venv python3-cryptography $(call full,openssl default-jdk-headless maven golang-go npm)
+	$(need) curl python3-venv $(call full,openssl default-jdk-headless maven golang-go npm)
+	@.ci/install/python
 	@VERBUND=$(debug)/verbund chaos-tests/clients/run $(PARTS)
 
 # PARTS: client, focus, events, transfer, schemathesis; without it all of them.

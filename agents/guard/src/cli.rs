@@ -28,7 +28,6 @@ pub(crate) fn note(text: &str) {
 
 /// Runs a command line, given without the program's own name: `copy FILE`, `wait`,
 /// `run [--any-process] -- PROGRAM…`, or short `-- PROGRAM…`.
-#[must_use]
 pub fn main(arguments: Vec<OsString>) -> ExitCode {
     let mut rest = arguments.into_iter().peekable();
     match rest.peek().and_then(|first| first.to_str()) {

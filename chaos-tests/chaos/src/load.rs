@@ -228,7 +228,7 @@ impl Shared {
     }
 
     async fn watch(self: Arc<Self>, mut position: u64) {
-        for turn in 0.. {
+        for turn in 0..usize::MAX {
             let endpoint = {
                 let endpoints = lock(&self.endpoints);
                 endpoints.get(turn % endpoints.len().max(1)).cloned()

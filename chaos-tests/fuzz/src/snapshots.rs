@@ -52,9 +52,11 @@ pub fn row() -> Target {
 
 /// Restores a header and rows, with a trailer that names this hash of the state.
 fn restore(records: &[&[u8]], hash: Hash) -> Result<State, RestoreError> {
-    let trailer =
-        postcard::to_extend(&(records.len() as u64 - 1, hash, sha256(records[0])), vec![0xff])
-            .unwrap();
+    let trailer = postcard::serialize_with_flavor(
+        &(records.len() as u64 - 1, hash, sha256(records[0])),
+        vec![0xff],
+    )
+    .unwrap();
     let mut restore = Restore::new();
     records.iter().try_for_each(|record| restore.push(record))?;
     restore.push(&trailer)?;

@@ -11,7 +11,6 @@ pub use files::{Files, List};
 pub use table::{Goal, Row, number, render, write_rows};
 
 /// Prints an error with the program's name, and returns the exit code of the program.
-#[must_use]
 pub fn ended(name: &str, result: anyhow::Result<()>) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,

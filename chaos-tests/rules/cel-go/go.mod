@@ -1,7 +1,7 @@
 // The reference implementation of CEL, for comparing the results of rules.
 module verbund.de/rules/cel-go
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/google/cel-go v0.31.0

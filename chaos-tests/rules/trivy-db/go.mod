@@ -1,7 +1,7 @@
 // Writes the stand-in for Trivy's vulnerability database.
 module verbund.de/rules/trivy-db
 
-go 1.25.0
+go 1.27.0
 
 require go.etcd.io/bbolt v1.4.3
 

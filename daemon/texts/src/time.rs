@@ -15,14 +15,14 @@ fn in_zone(millis: Millis, zone: TimeZone) -> String {
 }
 
 fn zoned(time: Timestamp, zone: TimeZone) -> String {
-    time.to_zoned(zone).strftime("%Y-%m-%d %H:%M:%S %:z").to_string()
+    time.to_zoned_datetime(zone).strftime("%Y-%m-%d %H:%M:%S %:z").to_string()
 }
 
 /// Formats a local time for spreadsheets, which do not support offsets: `2026-11-22 17:04:31`.
 #[must_use]
 pub fn naive(millis: Millis) -> String {
     let text = |time: Timestamp| {
-        time.to_zoned(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S").to_string()
+        time.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S").to_string()
     };
     timestamp(millis).map_or_else(|| millis.to_string(), text)
 }

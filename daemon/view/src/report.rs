@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{DOCTYPE, Markup, PreEscaped, Render, html};
+use maud::{DOCTYPE, Html, ToHtml, html};
 use verbund_api::port::DirectiveView;
 use verbund_errors::phrase;
 use verbund_identity::Receipt;
@@ -52,7 +52,7 @@ pub fn html(exclusion: &Exclusion, view: Option<&DirectiveView>) -> String {
 }
 
 /// Returns a whole page for printing.
-pub(crate) fn page(title: &str, subtitle: &str, main: &Markup) -> String {
+pub(crate) fn page(title: &str, subtitle: &str, main: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang=(verbund_texts::lang().tag()) {
@@ -61,7 +61,7 @@ pub(crate) fn page(title: &str, subtitle: &str, main: &Markup) -> String {
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body {
                 header {
@@ -88,7 +88,7 @@ pub fn open(exclusion: &Exclusion, view: Option<&DirectiveView>) -> Vec<String> 
     awaited.chain(matters.map(|matter| task(exclusion, matter))).collect()
 }
 
-fn summary(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
+fn summary(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Html {
     let directive = &exclusion.directive;
     let (need, all) = exclusion.needed;
     let done: Vec<Millis> = proven(checked).map(|receipt| receipt.done).collect();
@@ -119,7 +119,7 @@ fn summary(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
     }
 }
 
-fn remaining(exclusion: &Exclusion, view: Option<&DirectiveView>) -> Markup {
+fn remaining(exclusion: &Exclusion, view: Option<&DirectiveView>) -> Html {
     let open = open(exclusion, view);
     html! {
         section {
@@ -142,7 +142,7 @@ fn proven<'a>(checked: &'a [Checked<'_>]) -> impl Iterator<Item = &'a Receipt> {
 }
 
 /// Lists all events in chronological order.
-fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
+fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Html {
     let mut events: Vec<(Millis, String)> = vec![
         (exclusion.directive.issued, t!("report-was-issued")),
         (exclusion.at, format!("{} {}", t!("report-was-recorded"), entry(exclusion.head.index))),
@@ -173,7 +173,7 @@ fn course(exclusion: &Exclusion, checked: &[Checked<'_>]) -> Markup {
     }
 }
 
-fn consequences(exclusion: &Exclusion) -> Markup {
+fn consequences(exclusion: &Exclusion) -> Html {
     let impact = &exclusion.impact;
 
     html! {
@@ -233,7 +233,7 @@ fn facts(impact: &Impact, unchanged: &Unchanged) -> Vec<(String, String)> {
     ]
 }
 
-fn receipts(view: Option<&DirectiveView>, checked: &[Checked<'_>]) -> Markup {
+fn receipts(view: Option<&DirectiveView>, checked: &[Checked<'_>]) -> Html {
     let proof = |holds: bool| {
         if holds { t!("report-signature-holds") } else { t!("report-signature-wrong") }
     };
@@ -274,7 +274,7 @@ fn receipts(view: Option<&DirectiveView>, checked: &[Checked<'_>]) -> Markup {
     }
 }
 
-fn afterwards(exclusion: &Exclusion) -> Markup {
+fn afterwards(exclusion: &Exclusion) -> Html {
     html! {
         section {
             h2 { (t!("report-afterwards")) }
@@ -302,7 +302,7 @@ fn afterwards(exclusion: &Exclusion) -> Markup {
 }
 
 /// Explains how a reader can check the report.
-fn checking(exclusion: &Exclusion) -> Markup {
+fn checking(exclusion: &Exclusion) -> Html {
     let record = &exclusion.record;
     let (federation, end) = (record.federation.to_string(), record.head.index);
     let commands = [
@@ -349,11 +349,11 @@ fn entry(index: u64) -> String {
     t!("report-entry", index = index)
 }
 
-pub(crate) fn fact(label: &str, text: &str) -> Markup {
+pub(crate) fn fact(label: &str, text: &str) -> Html {
     html! { tr { th scope="row" { (label) } td { (text) } } }
 }
 
-pub(crate) fn heading(cells: &[impl Render]) -> Markup {
+pub(crate) fn heading(cells: &[impl ToHtml]) -> Html {
     html! { thead { tr { @for cell in cells { th scope="col" { (cell) } } } } }
 }
 

@@ -139,7 +139,7 @@ impl Envelope {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         // Serialising to a vector cannot fail for these types.
-        postcard::to_stdvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Returns the SHA-256 of the payload. It identifies the statement independently of its

@@ -229,7 +229,7 @@ impl State {
     fn grows(&self, command: &Command) -> bool {
         use Command as C;
         fn size(value: &impl serde::Serialize) -> usize {
-            postcard::experimental::serialized_size(value).unwrap_or(0)
+            postcard::serialized_size(value).unwrap_or(0)
         }
 
         match command {

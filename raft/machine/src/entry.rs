@@ -43,7 +43,7 @@ impl Entry {
         let mut out = Vec::with_capacity(self.envelope.len() + 16);
         out.push(VERSION);
         // Writing a number and bytes to a growing vector cannot fail.
-        postcard::to_extend(self, out).unwrap_or_default()
+        postcard::serialize_with_flavor(self, out).unwrap_or_default()
     }
 
     /// Decodes an entry. Fails unless the bytes are exactly one entry.

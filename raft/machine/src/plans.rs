@@ -43,7 +43,7 @@ pub fn plan_hash(placement: &Placement) -> Hash {
     let waiting: &Option<Waiting> = &placement.waiting;
     let all = ("verbund.plan.v1", &placement.workload, copies, waiting, &placement.target);
     // Writing plain structures to a growing vector cannot fail.
-    sha256(&postcard::to_stdvec(&all).unwrap_or_default())
+    sha256(&postcard::to_vec(&all).unwrap_or_default())
 }
 
 impl State {

@@ -78,7 +78,7 @@ impl AuditRecord {
         let mut out = Vec::with_capacity(command + 256);
         out.push(VERSION);
         // Writing plain structures to a growing vector cannot fail.
-        postcard::to_extend(self, out).unwrap_or_default()
+        postcard::serialize_with_flavor(self, out).unwrap_or_default()
     }
 
     /// Decodes a record. Fails unless the bytes are exactly one record.
@@ -131,5 +131,5 @@ impl AuditRecord {
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
     // Writing plain structures to a growing vector cannot fail.
-    postcard::to_stdvec(value).unwrap_or_default()
+    postcard::to_vec(value).unwrap_or_default()
 }

@@ -97,7 +97,7 @@ impl State {
             header: sha256(&header),
         };
         // Writing plain structures to a growing vector cannot fail.
-        let trailer = postcard::to_extend(&trailer, Vec::new()).unwrap_or_default();
+        let trailer = postcard::to_vec(&trailer).unwrap_or_default();
         let named = |tag, rest| std::iter::once((vec![tag], Some(rest)));
         let entries = self.tables.changes(before.map(|before| &before.tables));
         named(HEADER, header[1..].to_vec()).chain(entries).chain(named(TRAILER, trailer))
@@ -105,7 +105,7 @@ impl State {
 
     fn header_record(&self) -> Vec<u8> {
         let header = Header { progress: self.progress, genesis: self.genesis.to_vec() };
-        postcard::to_extend(&header, vec![HEADER, FORMAT]).unwrap_or_default()
+        postcard::serialize_with_flavor(&header, vec![HEADER, FORMAT]).unwrap_or_default()
     }
 }
 

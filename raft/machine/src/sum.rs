@@ -38,21 +38,14 @@ impl Sum {
     /// Returns the sum as 32 bytes, least significant first.
     pub(crate) fn to_hash(self) -> Hash {
         let mut bytes = [0; 32];
-        for (chunk, limb) in bytes.chunks_exact_mut(8).zip(self.0) {
-            chunk.copy_from_slice(&limb.to_le_bytes());
-        }
+        bytes.copy_from_slice(self.0.map(u64::to_le_bytes).as_flattened());
         Hash(bytes)
     }
 
     fn of(entry: &[u8]) -> Self {
         let digest: [u8; 32] = Sha256::digest(entry).into();
-        let mut limbs = [0; 4];
-        for (limb, chunk) in limbs.iter_mut().zip(digest.chunks_exact(8)) {
-            let mut bytes = [0; 8];
-            bytes.copy_from_slice(chunk);
-            *limb = u64::from_le_bytes(bytes);
-        }
-        Self(limbs)
+        let (limbs, _) = digest.as_chunks();
+        Self(std::array::from_fn(|at| u64::from_le_bytes(limbs[at])))
     }
 }
 

@@ -37,7 +37,7 @@ pub(crate) fn row_bytes<R: Row>(key: &R::Key, row: &R) -> Vec<u8> {
     out.push(R::TAG);
     // Serialising a row never fails, and a vector grows. An empty result would show as a different
     // hash on every replica.
-    postcard::to_extend(&(key, row), out).unwrap_or_default()
+    postcard::serialize_with_flavor(&(key, row), out).unwrap_or_default()
 }
 
 /// A change of one entry: the bytes that name it (tag and key), and those of its value, or `None`
@@ -46,8 +46,8 @@ pub type Change = (Vec<u8>, Option<Vec<u8>>);
 
 fn change<R: Row>(key: &R::Key, row: Option<&R>) -> Change {
     // As above.
-    let name = postcard::to_extend(key, vec![R::TAG]).unwrap_or_default();
-    (name, row.map(|row| postcard::to_extend(row, Vec::new()).unwrap_or_default()))
+    let name = postcard::serialize_with_flavor(key, vec![R::TAG]).unwrap_or_default();
+    (name, row.map(|row| postcard::to_vec(row).unwrap_or_default()))
 }
 
 impl<R: Row> Table<R> {

@@ -197,7 +197,6 @@ impl NodeHandle {
     }
 
     /// Sends one renewal to every voter, and returns each answer as soon as it arrives.
-    #[must_use]
     pub fn renew_each(
         &self,
         renewal: verbund_lease::Renewal,

@@ -122,7 +122,7 @@ fn measure(workloads: usize, one_group: bool, case: &str, rows: &mut Vec<Row>) {
         case,
         "s",
         seconds(whole),
-        Some(2.0).filter(|_| !one_group),
+        (!one_group).then_some(2.0),
     ));
 
     let begun = CpuTime::now();
@@ -146,7 +146,7 @@ fn measure(workloads: usize, one_group: bool, case: &str, rows: &mut Vec<Row>) {
         case,
         "s",
         seconds(begun.elapsed()),
-        Some(10.0).filter(|_| !one_group),
+        (!one_group).then_some(10.0),
     ));
     rows.extend(singles(&mut inventory, one_group, case));
     rows.extend(loss(&inventory, case));

@@ -1,12 +1,12 @@
 //! Draws bars, charts and time axes. Their texts are HTML, so that they wrap, scale and are read
 //! aloud. The page's policy forbids inline styles, so sizes are attributes of SVG.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::html::render::Renderer;
 use crate::html::{Axis, Bar, Column};
 
-pub fn bar(Bar { first, second }: Bar) -> Markup {
+pub fn bar(Bar { first, second }: Bar) -> Html {
     html! {
         svg.shares viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true" {
             rect.first width=(first) height="1" {}
@@ -16,7 +16,7 @@ pub fn bar(Bar { first, second }: Bar) -> Markup {
 }
 
 impl Renderer<'_> {
-    pub(super) fn chart(&self, columns: &[Column]) -> Markup {
+    pub(super) fn chart(&self, columns: &[Column]) -> Html {
         let most = columns.iter().map(|column| column.value).max().unwrap_or(0);
         html! {
             ol.chart {
@@ -33,7 +33,7 @@ impl Renderer<'_> {
         }
     }
 
-    pub(super) fn axis(&self, Axis { marks, steps }: &Axis) -> Markup {
+    pub(super) fn axis(&self, Axis { marks, steps }: &Axis) -> Html {
         let gaps = marks.len().saturating_sub(1).max(1);
         html! {
             ol.axis {

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use verbund_texts::t;
 
 use crate::html::{Field, Form, FormKind, Icon, Section};
@@ -33,7 +33,7 @@ struct Placed<'a> {
     fault: Option<&'a str>,
 }
 
-pub fn form(form: &Form, ids: &Ids) -> Markup {
+pub fn form(form: &Form, ids: &Ids) -> Html {
     let (mut all, mut fault) = (Vec::new(), None);
     for field in &form.fields {
         if let Field::Fault(text) = field {
@@ -58,9 +58,9 @@ pub fn form(form: &Form, ids: &Ids) -> Markup {
 impl Placed<'_> {
     /// Search forms require none of their fields, so that users can search by any of them, or clear
     /// the search.
-    fn render(&self, all: &[Self], is_search: bool, ids: &Ids) -> Markup {
+    fn render(&self, all: &[Self], is_search: bool, ids: &Ids) -> Html {
         let (id, invalid) = (&self.id, self.fault.map(|_| "true"));
-        let field = |label: &str, hint: &str, required: bool, input: Markup| {
+        let field = |label: &str, hint: &str, required: bool, input: Html| {
             html! {
                 div.field.faulty[self.fault.is_some()] {
                     label for=(id) { (label) @if !required && !is_search { " " span.optional { (t!("page-optional")) } } }
@@ -154,7 +154,7 @@ impl Placed<'_> {
         }
     }
 
-    fn fault(&self) -> Markup {
+    fn fault(&self) -> Html {
         html! { @if let Some(text) = self.fault { p.fault id={ (self.id) "-fault" } { (Icon::Bad) span { (text) } } } }
     }
 
@@ -167,7 +167,7 @@ impl Placed<'_> {
 }
 
 /// It gets the focus, so that the user lands at the form and not at the top of the page.
-fn summary(title: &str, lines: &[String], all: &[Placed<'_>]) -> Markup {
+fn summary(title: &str, lines: &[String], all: &[Placed<'_>]) -> Html {
     let faults: Vec<_> = all.iter().filter_map(|one| Some((&one.id, one.fault?))).collect();
     html! {
         div.alert.bad.refusal role="alert" tabindex="-1" autofocus {

@@ -1,6 +1,6 @@
 //! The frame of every page: header, navigation, messages, and where the data comes from.
 
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use verbund_texts::{lang, t};
 
 use crate::html::render::Renderer;
@@ -114,7 +114,7 @@ fn ended(frame: &Frame) -> Block {
     }
 }
 
-fn head(frame: &Frame, Page { title, head, .. }: &Page, content: &Renderer<'_>) -> Markup {
+fn head(frame: &Frame, Page { title, head, .. }: &Page, content: &Renderer<'_>) -> Html {
     html! {
         div #frame-head data-live {
             @if !frame.trail.is_empty() {
@@ -141,7 +141,7 @@ fn head(frame: &Frame, Page { title, head, .. }: &Page, content: &Renderer<'_>) 
 }
 
 /// Renders the sections, by tab. Without the script, all of them are shown and the tabs lead to them.
-fn sections(Page { head, sections, .. }: &Page, content: &Renderer<'_>) -> Markup {
+fn sections(Page { head, sections, .. }: &Page, content: &Renderer<'_>) -> Html {
     let within = |ids: &[&str]| {
         let found = ids.iter().filter_map(|id| sections.iter().find(|one| one.id == *id));
         found.collect::<Vec<_>>()
@@ -170,7 +170,7 @@ fn sections(Page { head, sections, .. }: &Page, content: &Renderer<'_>) -> Marku
     }
 }
 
-fn header(frame: &Frame) -> Markup {
+fn header(frame: &Frame) -> Html {
     let is_signed_in = matches!(frame.place, Place::Portal(_)) && !frame.tabs.is_empty();
     html! {
         header {
@@ -197,7 +197,7 @@ fn header(frame: &Frame) -> Markup {
     }
 }
 
-fn navigation(tabs: &[Tab]) -> Markup {
+fn navigation(tabs: &[Tab]) -> Html {
     html! {
         nav aria-label=(t!("page-ways")) {
             ul #frame-ways data-live {
@@ -213,11 +213,11 @@ fn navigation(tabs: &[Tab]) -> Markup {
     }
 }
 
-fn count(waiting: usize) -> Markup {
+fn count(waiting: usize) -> Html {
     html! { @if waiting > 0 { " " span.count { (waiting) span.unseen { " " (t!("page-waits")) } } } }
 }
 
-fn search(action: &str) -> Markup {
+fn search(action: &str) -> Html {
     let label =
         if action == "/search" { t!("page-search-all") } else { t!("page-search-catalogue") };
     html! {
@@ -229,7 +229,7 @@ fn search(action: &str) -> Markup {
 }
 
 /// Renders the buttons that switch the language of the current page.
-fn languages(path: &str) -> Markup {
+fn languages(path: &str) -> Html {
     let here = lang().tag();
     html! {
         form.languages method="post" action="/language" {
@@ -243,7 +243,7 @@ fn languages(path: &str) -> Markup {
     }
 }
 
-fn foot(frame: &Frame, content: &Renderer<'_>) -> Markup {
+fn foot(frame: &Frame, content: &Renderer<'_>) -> Html {
     html! {
         footer {
             p #frame-source data-live .stale[frame.is_old] { (content.text(&frame.source)) }

@@ -1,6 +1,6 @@
 //! Tables with a structure of their own: a tree, and a matrix.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use verbund_texts::t;
 
 use crate::html::render::Renderer;
@@ -56,7 +56,7 @@ impl Matrix {
 }
 
 impl Renderer<'_> {
-    pub(super) fn tree(&self, Tree { caption, head, rows }: &Tree) -> Markup {
+    pub(super) fn tree(&self, Tree { caption, head, rows }: &Tree) -> Html {
         html! {
             div.wide data-name=(t!("page-table", caption = caption.as_str())) {
                 table.tree role="table" {
@@ -70,7 +70,7 @@ impl Renderer<'_> {
         }
     }
 
-    fn tree_row(&self, row: &TreeRow, head: &[String]) -> Markup {
+    fn tree_row(&self, row: &TreeRow, head: &[String]) -> Html {
         let link = row.link.as_ref().and_then(|link| Some((self.href(link)?, &link.text)));
         html! {
             tr role="row" data-depth=(row.depth) {
@@ -90,7 +90,7 @@ impl Renderer<'_> {
         }
     }
 
-    pub(super) fn matrix(&self, Matrix { caption, corner, columns, rows }: &Matrix) -> Markup {
+    pub(super) fn matrix(&self, Matrix { caption, corner, columns, rows }: &Matrix) -> Html {
         let is_dense = columns.len() > Matrix::ROOMY;
         html! {
             div.wide.matrix.dense[is_dense] data-name=(t!("page-table", caption = caption.as_str())) {
@@ -112,7 +112,7 @@ impl Renderer<'_> {
         }
     }
 
-    fn result(&self, cell: Option<&Cell>, is_dense: bool) -> Markup {
+    fn result(&self, cell: Option<&Cell>, is_dense: bool) -> Html {
         match cell {
             None => html! { td {} },
             // Most of some thousand cells are good. They are small, and let the others stand out.

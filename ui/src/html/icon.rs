@@ -1,7 +1,7 @@
 //! Icons, from the set Lucide. They only repeat what a text beside them says.
 
 use icondata_lu as lu;
-use maud::{Markup, PreEscaped, Render, html};
+use maud::{Html, Output, ToHtml, html};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
@@ -36,8 +36,8 @@ pub enum Icon {
     Other,
 }
 
-impl Render for Icon {
-    fn render(&self) -> Markup {
+impl ToHtml for Icon {
+    fn append_html_to(&self, output: &mut Output) {
         let icon = match self {
             Self::Good => lu::LuCircleCheck,
             Self::Warning => lu::LuTriangleAlert,
@@ -69,6 +69,7 @@ impl Render for Icon {
             Self::Tools => lu::LuWrench,
             Self::Other => lu::LuLayers,
         };
-        html! { svg.icon viewBox="0 0 24 24" aria-hidden="true" { (PreEscaped(icon.data)) } }
+        let shapes = Html::from_already_escaped_const(icon.data);
+        output.push(html! { svg.icon viewBox="0 0 24 24" aria-hidden="true" { (shapes) } });
     }
 }

@@ -3,7 +3,7 @@
 //! A table beside the map shows the same data, so screen readers and keyboard navigation skip the
 //! map.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::html::Tone;
 
@@ -43,7 +43,7 @@ pub struct SiteOnMap {
 }
 
 /// Draws the map. If the data `is_old`, no site is shown as good.
-pub fn draw(sites: &SitesOnMap, is_old: bool) -> Markup {
+pub fn draw(sites: &SitesOnMap, is_old: bool) -> Html {
     let (width, height) = (5 * SIZE, 5 * SIZE);
     html! {
         svg.map viewBox={ "0 0 " (width) " " (height) } aria-hidden="true" {
@@ -56,7 +56,7 @@ pub fn draw(sites: &SitesOnMap, is_old: bool) -> Markup {
 }
 
 /// Draws a Land in the colour of its worst site. A tooltip names its sites.
-fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Markup {
+fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Html {
     let worst = here.iter().map(|site| site.tone.aged(is_old)).max_by_key(|tone| match tone {
         Tone::Good | Tone::Info | Tone::Unknown => 0,
         Tone::Warning => 1,

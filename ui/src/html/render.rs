@@ -1,6 +1,6 @@
 //! Renders the sections and blocks of a page.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use verbund_texts::t;
 
 use crate::html::form::{Ids, form};
@@ -48,7 +48,7 @@ impl<'a> Renderer<'a> {
     }
 
     /// `tab` has the id of the section's tab, and whether that is shown at first.
-    pub fn section(&self, section: &Section, tab: Option<(&str, bool)>) -> Markup {
+    pub fn section(&self, section: &Section, tab: Option<(&str, bool)>) -> Html {
         let heading = format!("{}-title", section.id);
         let is_bare = section.blocks.iter().any(|block| matches!(block, Block::Cards(_)));
         html! {
@@ -66,17 +66,17 @@ impl<'a> Renderer<'a> {
     }
 
     /// Renders a link as a button, or nothing if it would lead nowhere.
-    pub fn button(&self, cell: &Cell, is_main: bool) -> Markup {
+    pub fn button(&self, cell: &Cell, is_main: bool) -> Html {
         html! { @if let Some(href) = self.href(cell) { a.button.main[is_main] href=(href) { (cell.text) } } }
     }
 
     /// Renders the blocks below a heading.
-    pub fn blocks(&self, all: &[Block], heading: &str) -> Markup {
+    pub fn blocks(&self, all: &[Block], heading: &str) -> Html {
         html! { @for one in all { (self.block(one, heading)) } }
     }
 
     /// Renders a text with short times, and its commands as code.
-    pub fn text(&self, text: &str) -> Markup {
+    pub fn text(&self, text: &str) -> Html {
         let (mut rest, mut parts) = (text, Vec::new());
         while let Some((before, command, after)) = commands::split(rest) {
             parts.push((before, command));
@@ -87,7 +87,7 @@ impl<'a> Renderer<'a> {
         html! { @for (before, command) in parts { (prose(before)) code.command { (command) } } (prose(rest)) }
     }
 
-    fn block(&self, block: &Block, heading: &str) -> Markup {
+    fn block(&self, block: &Block, heading: &str) -> Html {
         match block {
             Block::Text(text) => html! { p { (self.text(text)) } },
             Block::Alert { tone, title, lines } => {
@@ -126,7 +126,7 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    fn card(&self, card: &Card) -> Markup {
+    fn card(&self, card: &Card) -> Html {
         html! {
             li.card {
                 div.top {
@@ -143,11 +143,11 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    fn post(&self, post: &Post) -> Markup {
+    fn post(&self, post: &Post) -> Html {
         html! { li.own[post.is_own] { p.by { strong { (post.author) } " " (self.text(&post.time)) } p { (post.text) } } }
     }
 
-    fn alert(&self, tone: Tone, title: &str, lines: &[Cell]) -> Markup {
+    fn alert(&self, tone: Tone, title: &str, lines: &[Cell]) -> Html {
         // Screen readers announce changes in both roles. An `alert` also interrupts them.
         let role = if tone == Tone::Bad { "alert" } else { "status" };
         html! {
@@ -158,7 +158,7 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    pub fn cell(&self, cell: &Cell) -> Markup {
+    pub fn cell(&self, cell: &Cell) -> Html {
         let text = self.text(&cell.text);
         let text = match cell.tone.map(|tone| tone.aged(self.frame.is_old)) {
             Some(tone) => {
@@ -175,7 +175,7 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    fn table(&self, table: &Table, heading: &str) -> Markup {
+    fn table(&self, table: &Table, heading: &str) -> Html {
         if table.rows.is_empty() {
             return html! { p.empty { (table.empty) } };
         }
@@ -207,7 +207,7 @@ impl<'a> Renderer<'a> {
 }
 
 /// The script shows the buttons, because they do nothing without it.
-fn copyable(values: &[(String, String)]) -> Markup {
+fn copyable(values: &[(String, String)]) -> Html {
     html! {
         dl.copyable {
             @for (name, value) in values {

@@ -1,6 +1,6 @@
 //! Shortens the times in a text. Texts are shared with the command line, which shows times in full.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use verbund_texts::t;
 
 /// The form of `verbund_texts::local`, with 0 for a digit and + for a sign.
@@ -8,7 +8,7 @@ const SHAPE: &[u8] = b"0000-00-00 00:00:00 +00:00";
 
 /// Renders a text with short times. Each has the full time as its tooltip. `today` is a date such
 /// as `2026-12-24`.
-pub fn shortened(text: &str, today: &str) -> Markup {
+pub fn shortened(text: &str, today: &str) -> Html {
     let fits = |(byte, shape): (&u8, &u8)| match shape {
         b'0' => byte.is_ascii_digit(),
         b'+' => b"+-".contains(byte),
@@ -24,7 +24,7 @@ pub fn shortened(text: &str, today: &str) -> Markup {
     html! { @for (before, full) in parts { (before) (time(full, today)) } (rest) }
 }
 
-fn time(full: &str, today: &str) -> Markup {
+fn time(full: &str, today: &str) -> Html {
     let (date, clock, offset) = (&full[..10], &full[11..19], &full[20..]);
     let short = if date == today {
         t!("page-time-today", time = clock)

@@ -16,7 +16,7 @@ const DEFINITION: &str = "CustomResourceDefinition";
 #[must_use]
 pub fn document(object: &Value) -> Option<Document> {
     Document::from_value(object).or_else(|| {
-        let name = Some(&object["metadata"]["name"]).filter(|_| object["kind"] == DEFINITION)?;
+        let name = (object["kind"] == DEFINITION).then_some(&object["metadata"]["name"])?;
         let metadata = json!({ "name": name, "annotations": { WHOLE: object.to_string() } });
         let short =
             json!({ "apiVersion": object["apiVersion"], "kind": DEFINITION, "metadata": metadata });

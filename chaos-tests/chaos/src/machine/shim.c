@@ -23,9 +23,9 @@ static volatile struct control {
 
 static int (*real_clock)(clockid_t, struct timespec *);
 
-__attribute__((constructor)) static void attach(void) {
+[[gnu::constructor]] static void attach() {
   int fd = open(getenv("VERBUND_SHIM"), O_RDWR | O_CLOEXEC);
-  void *shared = mmap(NULL, sizeof *control, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  void *shared = mmap(nullptr, sizeof *control, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (shared == MAP_FAILED) abort();
 
   close(fd);
@@ -49,7 +49,7 @@ static int sync_file(long call, int fd) {
 
   if (control->slow_ms) {
     control->slowed++;
-    poll(NULL, 0, (int)control->slow_ms);
+    poll(nullptr, 0, (int)control->slow_ms);
   }
   return (int)syscall(call, fd);
 }

@@ -37,7 +37,7 @@ pub fn compile(directory: &Path) -> Result<PathBuf> {
     let (source, library) = (directory.join("shim.c"), directory.join("shim.so"));
     std::fs::write(&source, include_str!("shim.c"))?;
 
-    let flags = ["-O2", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o"];
+    let flags = ["-std=c23", "-O2", "-Wall", "-Wextra", "-Werror", "-shared", "-fPIC", "-o"];
     run(Command::new("cc").args(flags).arg(&library).arg(source).arg("-ldl"))?;
     Ok(library)
 }

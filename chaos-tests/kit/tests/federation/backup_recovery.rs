@@ -85,13 +85,13 @@ async fn longest_backup_founds_the_next_generation() {
     let (newer, reached) =
         backup(&federation, 1, "newer", applied(&federation, 0).max(ends + 1)).await;
     write(&federation, 0, "cloud-service-anbieter");
-    for site in 0..3 {
-        federation.sites[site].kill().unwrap();
+    for site in &mut federation.sites[..3] {
+        site.kill().unwrap();
     }
     restore(&federation, 0, &older);
     restore(&federation, 1, &newer);
-    for site in 0..2 {
-        federation.sites[site].launch(&cli).unwrap();
+    for site in &mut federation.sites[..2] {
+        site.launch(&cli).unwrap();
     }
 
     // Two of three voters run, but there is no leader, because they have forgotten their votes.

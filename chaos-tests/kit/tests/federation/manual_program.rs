@@ -23,7 +23,7 @@ async fn printed_program_writes_and_reads_an_entry() {
         let program = page.split("```python\n").nth(1).unwrap().split("```").next().unwrap();
         let key = federation.cli.path(&format!("{name}.key"));
         let run = || {
-            let mut command = Command::new("python3");
+            let mut command = Command::new(verbund_kit::python().unwrap());
             let output = command
                 .args(["-c", program, &api])
                 .args([&anchor, &key])

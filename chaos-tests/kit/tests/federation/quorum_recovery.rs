@@ -254,8 +254,8 @@ async fn competing_recoveries_halt_each_other() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();
     let cli = federation.cli.clone();
-    for site in 0..3 {
-        federation.sites[site].kill().unwrap();
+    for site in &mut federation.sites[..3] {
+        site.kill().unwrap();
     }
 
     // The coordinators first consider one site the only one left, and then another.
@@ -288,8 +288,8 @@ async fn one_of_two_sites_recovers_alone() {
     let cli = federation.cli.clone();
     let [left] = voting_sites(&federation)[..] else { panic!("VOID: both sites vote") };
 
-    for site in 0..2 {
-        federation.sites[site].kill().unwrap();
+    for site in &mut federation.sites[..2] {
+        site.kill().unwrap();
     }
 
     // It is the only voter, but might have missed an exclusion, or the end of its generation.

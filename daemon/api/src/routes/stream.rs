@@ -117,7 +117,7 @@ impl Form {
     fn write(self, out: &mut BytesMut, result: &StreamResult) {
         // Serialising strings and numbers cannot fail.
         let bytes = match self {
-            Self::Postcard => postcard::to_stdvec(result).unwrap_or_default(),
+            Self::Postcard => postcard::to_vec(result).unwrap_or_default(),
             Self::Json => serde_json::to_vec(result).unwrap_or_default(),
         };
         frames::append(out, &bytes);

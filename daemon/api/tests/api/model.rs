@@ -982,7 +982,7 @@ fn outcomes_and_results_match_their_schemas() {
     assert_valid(&named("StreamResult"), &serde_json::to_value(&result).unwrap());
 
     // Frames in postcard carry the same values as frames in JSON.
-    let bytes = postcard::to_stdvec(&answers.to_vec()).unwrap();
+    let bytes = postcard::to_vec(&answers.to_vec()).unwrap();
     assert_eq!(postcard::from_bytes::<Vec<StreamAnswer>>(&bytes).unwrap(), answers);
 }
 

@@ -40,7 +40,7 @@ impl Packed {
     const LEVEL: u8 = 3;
 
     fn of(value: &impl Serialize) -> Option<Self> {
-        let bytes = postcard::to_stdvec(value).ok()?;
+        let bytes = postcard::to_vec(value).ok()?;
         Some(Self(miniz_oxide::deflate::compress_to_vec(&bytes, Self::LEVEL).as_slice().into()))
     }
 

@@ -212,9 +212,9 @@ impl<'a> Composer<'a> {
 
         loop {
             match self.next()? {
-                Event::StreamEnd => return Ok(all),
-                Event::StreamStart | Event::DocumentEnd => {}
-                Event::DocumentStart(..) => {
+                Event::StreamEnd { .. } => return Ok(all),
+                Event::StreamStart { .. } | Event::DocumentEnd { .. } => {}
+                Event::DocumentStart { .. } => {
                     count += 1;
                     if count > MAX_DOCUMENTS {
                         return Err(t!("yaml-documents", most = MAX_DOCUMENTS));
@@ -235,7 +235,7 @@ impl<'a> Composer<'a> {
 
     fn next(&mut self) -> Result<Event<'a>, String> {
         match self.parser.next_event() {
-            None => Ok(Event::StreamEnd),
+            None => Err(t!("yaml-form", line = self.line, reason = "?")),
             Some(Ok((event, span))) => {
                 self.line = span.start.line();
                 Ok(event)
@@ -255,20 +255,22 @@ impl<'a> Composer<'a> {
         self.count(1)?;
 
         let (anchor, node) = match event {
-            Event::Scalar(text, style, anchor, tag) => {
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
                 (anchor, scalar(text.into_owned(), style, tag.as_deref(), self.line)?)
             }
-            Event::SequenceStart(_, anchor, _) => {
+            Event::SequenceStart { anchor_id: anchor, .. } => {
                 let mut items = Vec::new();
                 loop {
                     match self.next()? {
-                        Event::SequenceEnd => break (anchor, Node::List(items)),
+                        Event::SequenceEnd { .. } => break (anchor, Node::List(items)),
                         event => items.push(self.node(event, depth + 1)?),
                     }
                 }
             }
-            Event::MappingStart(_, anchor, _) => (anchor, Node::Map(self.fields(depth + 1)?)),
-            Event::Alias(anchor) => {
+            Event::MappingStart { anchor_id: anchor, .. } => {
+                (anchor, Node::Map(self.fields(depth + 1)?))
+            }
+            Event::Alias { anchor_id: anchor, .. } => {
                 let node = self.anchors.get(&anchor).cloned();
                 let node = node.ok_or_else(|| t!("yaml-alias", line = self.line))?;
                 self.count(node.values())?;
@@ -287,7 +289,7 @@ impl<'a> Composer<'a> {
         let mut fields = Vec::new();
         loop {
             let event = self.next()?;
-            if event == Event::MappingEnd {
+            if matches!(event, Event::MappingEnd { .. }) {
                 return Ok(self.without_repeated(fields));
             }
 
@@ -347,7 +349,7 @@ fn scalar(
     line: usize,
 ) -> Result<Node, String> {
     match tag.map(Tag::core_suffix) {
-        None if style == ScalarStyle::Plain => Ok(Node::Plain(text)),
+        None if matches!(style, ScalarStyle::Plain { .. }) => Ok(Node::Plain(text)),
         Some(Some("int" | "float" | "bool" | "null")) => Ok(Node::Plain(text)),
         _ if tag.is_some_and(|tag| {
             tag.suffix_in_namespace("tag:yaml.org,2002:").as_deref() == Some("binary")
@@ -435,5 +437,5 @@ fn object(
 /// Returns true if an expression in CEL begins with `!`, which YAML reads as a tag and leaves out.
 fn loses_negation(key: &Node, value: &Event<'_>) -> bool {
     matches!(key, Node::Plain(key) if key == "expression" || key == "where")
-        && matches!(value, Event::Scalar(.., Some(tag)) if tag.core_suffix().is_none())
+        && matches!(value, Event::Scalar { tag: Some(tag), .. } if tag.core_suffix().is_none())
 }

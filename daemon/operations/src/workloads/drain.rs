@@ -473,7 +473,7 @@ impl<'a> Survey<'a> {
                     }
                     _ => None,
                 };
-                step = Some(way.step).filter(|_| copy.stays.is_none());
+                step = copy.stays.is_none().then_some(way.step);
             }
             Ok(None) => copy.stays = Some(Obstacle::NoPlace { clusters: self.unfit(name).await? }),
             Err(failure) => {

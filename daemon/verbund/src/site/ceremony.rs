@@ -132,7 +132,6 @@ fn rows(names: &[String], row: impl Fn(&String) -> String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use clap::ValueEnum as _;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! The report on an outage as a single HTML page, to print and file.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use verbund_model::FederationId;
 use verbund_operations::audit::outage::{Report, command};
 use verbund_texts::t;
@@ -44,7 +44,7 @@ fn texts(table: Table) -> impl Iterator<Item = Vec<String>> {
     table.into_rows().into_iter().map(|row| row.into_iter().map(|cell| cell.text).collect())
 }
 
-fn fact_table(table: Table) -> Markup {
+fn fact_table(table: Table) -> Html {
     html! {
         table class="facts" {
             @for row in texts(table) {
@@ -54,7 +54,7 @@ fn fact_table(table: Table) -> Markup {
     }
 }
 
-fn column_table(table: Table) -> Markup {
+fn column_table(table: Table) -> Html {
     let mut rows = texts(table);
     let head = rows.next().unwrap_or_default();
 

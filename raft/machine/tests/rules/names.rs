@@ -154,7 +154,7 @@ fn zone_without_aliases_keeps_its_bytes() {
             zone.updates.as_ref().map(|updates| (&updates.server, updates.key_name.as_str()));
         let released = (&zone.name, &zone.organisations, &zone.network, &zone.servers, updates);
 
-        assert_eq!(postcard::to_stdvec(&zone).unwrap(), postcard::to_stdvec(&released).unwrap());
+        assert_eq!(postcard::to_vec(&zone).unwrap(), postcard::to_vec(&released).unwrap());
         assert!(!zone.needs_format_7() && json!(zone).get("acmeAliases").is_none());
     }
 }

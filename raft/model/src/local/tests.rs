@@ -54,10 +54,12 @@ fn local_times_match_the_time_zone_database() {
                 // The first instant after the gap.
                 AmbiguousOffset::Gap { .. } => {
                     skipped += 1;
-                    zone.following(date.at(0, 0, 0, 0).to_zoned(zone.clone()).unwrap().timestamp())
-                        .next()
-                        .unwrap()
-                        .timestamp()
+                    zone.following(
+                        date.at(0, 0, 0, 0).to_zoned_datetime(zone.clone()).unwrap().timestamp(),
+                    )
+                    .next()
+                    .unwrap()
+                    .timestamp()
                 }
             };
 
@@ -65,7 +67,10 @@ fn local_times_match_the_time_zone_database() {
             assert_eq!(i64::try_from(found).unwrap(), known.as_millisecond(), "{wanted}");
             if !matches!(ambiguous.offset(), AmbiguousOffset::Gap { .. }) {
                 assert_eq!(day_at(found), day);
-                let shown = known.to_zoned(zone.clone()).strftime("%Y-%m-%d %H:%M %:z").to_string();
+                let shown = known
+                    .to_zoned_datetime(zone.clone())
+                    .strftime("%Y-%m-%d %H:%M %:z")
+                    .to_string();
                 assert_eq!(text(found), shown);
             }
         }

@@ -78,7 +78,7 @@ impl PeerRefusal {
         Status::with_details(
             code,
             self.to_string(),
-            postcard::to_stdvec(self).unwrap_or_default().into(),
+            postcard::to_vec(self).unwrap_or_default().into(),
         )
     }
 

@@ -457,8 +457,9 @@ fn lost_lease_stops_a_primary_if_a_third_database_could_be_promoted() {
 /// Gives a primary two instances, of which these are ready. Returns the spec of its `Cluster`.
 fn with_ready(site: &mut Site, ready: &[&str]) -> Value {
     site.write(json!({ "instances": 2 }));
-    site.seen.sample = Some(Sample { local_replicas: u64::from(ready.len() > 1), ..WRITABLE })
-        .filter(|_| ready.contains(&"db-0"));
+    site.seen.sample = ready
+        .contains(&"db-0")
+        .then_some(Sample { local_replicas: u64::from(ready.len() > 1), ..WRITABLE });
     site.live().unwrap()["status"] = json!({
         "currentPrimary": "db-0", "targetPrimary": "db-0", "instanceNames": ["db-0", "db-1"],
         "instancesStatus": { "healthy": ready },

@@ -149,6 +149,6 @@ fn whole(text: &str) -> Option<Number> {
 fn fraction(text: &str) -> Option<Number> {
     let shaped =
         text.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'+' | b'-' | b'.' | b'e' | b'E'));
-    let number: f64 = Some(text).filter(|_| shaped)?.parse().ok()?;
+    let number: f64 = shaped.then_some(text)?.parse().ok()?;
     Number::from_f64(number)
 }

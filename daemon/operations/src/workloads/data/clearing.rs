@@ -239,6 +239,7 @@ impl Preview {
 
 /// Has the agent delete the data, and waits up to a minute until it is gone. Fails if its loss is
 /// not accepted.
+#[expect(clippy::result_large_err, reason = "a command calls it once")]
 pub async fn submit(
     client: &Client,
     preview: &Preview,

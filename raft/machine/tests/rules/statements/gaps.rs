@@ -221,8 +221,8 @@ fn statements_of_format_6_keep_their_bytes() {
             one.availability,
             &one.meter,
         );
-        let bytes = postcard::to_stdvec(&fields).unwrap();
-        assert_eq!(postcard::to_stdvec(&one).unwrap(), bytes);
+        let bytes = postcard::to_vec(&fields).unwrap();
+        assert_eq!(postcard::to_vec(&one).unwrap(), bytes);
         assert_eq!(postcard::from_bytes::<MonthlyStatement>(&bytes).unwrap(), one);
         assert_eq!(serde_json::to_value(&one).unwrap().get("unmeasuredMillis"), None);
     }

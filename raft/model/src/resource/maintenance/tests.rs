@@ -49,7 +49,7 @@ fn windows_follow_local_time() {
     for time in (from..to).step_by(20 * 60_000) {
         let shown = Timestamp::from_millisecond(i64::try_from(time).unwrap())
             .unwrap()
-            .to_zoned(zone.clone());
+            .to_zoned_datetime(zone.clone());
         let (weekday, hour) = (shown.weekday().to_monday_zero_offset(), shown.hour());
         let wanted = [
             (matches!(weekday, 5 | 6) && hour >= 22) || (matches!(weekday, 6 | 0) && hour < 4),

@@ -89,7 +89,7 @@ pub(crate) fn encode(payload: &Payload) -> Bytes {
             };
             let mut out = vec![MEMBERSHIP];
             // Serialising sets of numbers into a growing vector cannot fail.
-            out.extend(postcard::to_stdvec(&stored).unwrap_or_default());
+            out.extend(postcard::to_vec(&stored).unwrap_or_default());
             out.into()
         }
         Body::Founding { membership: change, directive } => {
@@ -98,7 +98,7 @@ pub(crate) fn encode(payload: &Payload) -> Bytes {
             let stored = StoredFounding { change, directive: directive.clone() };
             let mut out = vec![FOUNDING];
             // Serialising a plain structure into a growing vector cannot fail.
-            out.extend(postcard::to_stdvec(&stored).unwrap_or_default());
+            out.extend(postcard::to_vec(&stored).unwrap_or_default());
             out.into()
         }
     }
@@ -140,7 +140,7 @@ pub(crate) fn encode_meta(meta: &SnapshotMeta) -> Vec<u8> {
     };
     let mut out = vec![META];
     // Serialising numbers into a growing vector cannot fail.
-    out.extend(postcard::to_stdvec(&stored).unwrap_or_default());
+    out.extend(postcard::to_vec(&stored).unwrap_or_default());
     out
 }
 
@@ -228,7 +228,7 @@ mod tests {
         let stored =
             StoredChange { configs: vec![BTreeSet::from([1])], nodes: BTreeSet::new(), basis: 0 };
         let mut bytes = vec![MEMBERSHIP];
-        bytes.extend(postcard::to_stdvec(&stored).unwrap());
+        bytes.extend(postcard::to_vec(&stored).unwrap());
         assert!(decode(&bytes.into()).is_err());
     }
 

@@ -92,7 +92,7 @@ fn was_never_looked_at(status: &Status) -> bool {
 pub(crate) fn write_result(result: Result<Submitted, SubmitError>) -> proto::SubmitResult {
     use proto::submit_result::Result as Reply;
     // Serialising plain structures into a growing vector cannot fail.
-    let bytes = |value: Result<Vec<u8>, postcard::Error>| Bytes::from(value.unwrap_or_default());
+    let bytes = |value: Result<Vec<u8>, _>| Bytes::from(value.unwrap_or_default());
     let result = match result {
         Ok(Submitted { outcome, index }) => {
             let phrases = match &outcome {
@@ -101,10 +101,10 @@ pub(crate) fn write_result(result: Result<Submitted, SubmitError>) -> proto::Sub
                 }
                 Outcome::Accepted(_) => Vec::new(),
             };
-            let outcome = bytes(postcard::to_stdvec(&outcome));
+            let outcome = bytes(postcard::to_vec(&outcome));
             Reply::Applied(proto::Applied { index, outcome, phrases: phrases.into() })
         }
-        Err(error) => Reply::Error(bytes(postcard::to_stdvec(&error))),
+        Err(error) => Reply::Error(bytes(postcard::to_vec(&error))),
     };
     proto::SubmitResult { result: Some(result) }
 }

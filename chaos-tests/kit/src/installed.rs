@@ -1,4 +1,4 @@
-//! Finds the real helm, and the programs that users run beside it.
+//! Finds the programs that the scripts in `.ci/install` have installed.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -14,6 +14,11 @@ pub fn helm() -> Result<PathBuf> {
 /// not installed it.
 pub fn chart_tool(name: &str) -> Result<PathBuf> {
     existing(place_of("chart-tools")?.join(name))
+}
+
+/// Returns a Python with `cryptography`. Fails if `.ci/install/python` has not installed it.
+pub fn python() -> Result<PathBuf> {
+    existing(place_of("python")?)
 }
 
 fn place_of(script: &str) -> Result<PathBuf> {
