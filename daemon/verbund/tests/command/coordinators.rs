@@ -98,10 +98,14 @@ fn new_federation_uses_the_newest_log_format() {
 /// Founds a federation with a date thirteen months ago. Its only coordinator has not been active
 /// since.
 fn founded_long_ago(cli: &UserCli, site: &Site) -> Process {
-    founded_as(cli, site, |genesis| Genesis {
+    let running = founded_as(cli, site, |genesis| Genesis {
         time: genesis.time - 400 * 24 * 3_600_000,
         ..genesis
-    })
+    });
+    let bind =
+        ["--context", "anna", "create", "role", "anna", "plattformbetreiber", "--org", "dataport"];
+    cli.until(&bind, |said| said.code == 0);
+    running
 }
 
 /// Founds a federation and changes its genesis document. Also replaces the federation's id, which
@@ -125,9 +129,7 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
 
     let running = site.serve(cli).unwrap();
     site.add_context(cli, "anna", "anna").unwrap();
-    let bind =
-        ["--context", "anna", "create", "role", "anna", "plattformbetreiber", "--org", "dataport"];
-    cli.until(&bind, |said| said.code == 0);
+    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == 0);
     running
 }
 

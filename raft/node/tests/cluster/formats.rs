@@ -123,6 +123,11 @@ async fn users_write_only_after_the_upgrade() {
         matches!(&error, SubmitError::Refused(Refusal::NotEnabled { what }) if *what == needed)
     );
 
+    // Sites must be able to replace the coordinators who could upgrade. Apply judges this one.
+    let lost = Command::DeclareLost { keys: [].into(), site: None };
+    let judged = cluster.node(follower).submit(cluster.admin.envelope(lost)).await;
+    assert!(judged.is_ok(), "{judged:?}");
+
     cluster.must(follower, cluster.coordinator.envelope(switch_on(MIN_FORMAT))).await;
     cluster.must(follower, cluster.provider_role()).await;
     cluster.must(follower, cluster.entry("after")).await;
