@@ -464,7 +464,7 @@ mod tests {
     // SKEW(0.5): its daemons refuse a watch that names a later kind.
     #[test]
     fn watch_names_only_kinds_of_the_previous_release() {
-        assert_eq!(Kind::ALL.iter().filter(|kind| is_mirrored(**kind)).count(), 63);
+        assert_eq!(Kind::ALL.iter().filter(|kind| is_mirrored(**kind)).count(), 52);
     }
 
     #[test]

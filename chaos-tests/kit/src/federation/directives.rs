@@ -64,8 +64,8 @@ impl Federation {
         let arguments = [
             "--context",
             "coordinator-1",
-            kind,
             "exclude",
+            kind,
             name,
             "--reason",
             "its operator sold the keys",

@@ -231,9 +231,11 @@ fn document() -> Value {
     let items = document["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
     for operation in items.filter_map(Value::as_object_mut).flat_map(|item| item.values_mut()) {
         operation["security"] = json!([{"client": []}, {"token": []}]);
+        omit_format(&mut operation["responses"]);
     }
 
     let components = &mut document["components"];
+    omit_format(&mut components["responses"]);
     components["securitySchemes"] = json!({
         "client": {"type": "http", "scheme": "basic"},
         "token": {"type": "http", "scheme": "bearer", "bearerFormat": "JWT"},
@@ -248,6 +250,14 @@ fn document() -> Value {
             .for_each(|all| all.retain(|name, _| kept.contains(&name.as_str())));
     }
     document
+}
+
+/// Removes the header with the log format, which only daemons send.
+fn omit_format(answers: &mut Value) {
+    let answers = answers.as_object_mut().into_iter().flat_map(|all| all.values_mut());
+    for headers in answers.filter_map(|answer| answer.get_mut("headers")?.as_object_mut()) {
+        headers.remove("Verbund-Format");
+    }
 }
 
 #[cfg(test)]
