@@ -15,6 +15,14 @@ use verbund_tls::PeerConnection;
 
 use crate::peer::Says;
 
+/// Returns the smallest request that `Heads/Exchange` accepts. It has only the sender's log format.
+#[must_use]
+pub fn empty_heads() -> Bytes {
+    let mut message = Vec::new();
+    prost::encoding::uint32::encode(23, &verbund_machine::FORMAT, &mut message);
+    message.into()
+}
+
 /// Maximum size of an answer, in bytes.
 const MAX_ANSWER: usize = 64 << 20;
 

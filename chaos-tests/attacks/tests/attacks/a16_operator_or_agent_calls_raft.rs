@@ -13,7 +13,7 @@ use bytes::Bytes;
 use tonic::{Code, Status};
 use verbund_identity::Subject;
 use verbund_kit::peer::{Says, identity, peer_line};
-use verbund_kit::rpc::Rpc;
+use verbund_kit::rpc::{Rpc, empty_heads};
 use verbund_kit::site::Site;
 use verbund_kit::{Federation, Settings};
 use verbund_model::NodeId;
@@ -72,7 +72,8 @@ fn tested_rpcs_match_the_proto_files() {
 
 /// Returns the result of a call. A stream that opens without a message counts as a success.
 async fn call(rpc: &Rpc, path: &str, says: Option<Says>) -> Result<(), Status> {
-    match tokio::time::timeout(TIMEOUT, rpc.call(path, says, Bytes::new())).await {
+    let message = if path.ends_with("Heads/Exchange") { empty_heads() } else { Bytes::new() };
+    match tokio::time::timeout(TIMEOUT, rpc.call(path, says, message)).await {
         Ok(answer) => answer.unwrap().map(drop),
         Err(_) => Ok(()),
     }

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use tonic::Code;
 use verbund_kit::api::Connection;
 use verbund_kit::peer::{Says, node_identity, peer_line};
-use verbund_kit::rpc::Rpc;
+use verbund_kit::rpc::{Rpc, empty_heads};
 use verbund_kit::{Federation, Settings};
 use verbund_model::NodeId;
 
@@ -51,7 +51,7 @@ async fn oversized_and_compressed_bodies_are_refused() {
     let says = Some(Says { federation: federation.id, from: node, to: node });
     let rpc = Rpc::over(peer_line(&federation.sites[0], &member).await.unwrap()).await.unwrap();
     let heads = "/verbund.peer.v1.Heads/Exchange";
-    let fits = rpc.call(heads, says, Bytes::new()).await.unwrap();
+    let fits = rpc.call(heads, says, empty_heads()).await.unwrap();
     assert!(fits.is_ok(), "control: a message of the usual size is answered: {fits:?}");
     let before = federation.sites[0].process().unwrap().usage().unwrap().resident;
 

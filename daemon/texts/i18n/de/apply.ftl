@@ -22,6 +22,7 @@ apply-unchanged = unverändert
 apply-waiting = wartet auf Zustimmungen
 apply-failed = fehlgeschlagen
 apply-partly = { $name }: Vor dem Fehler wurde nur ein Teil des Dokuments gespeichert. Die Ressource neu lesen, dann den Rest anwenden.
+apply-empty-file = { $file } ist leer und enthält kein Dokument. Das Programm prüfen, das die Datei schreibt. Ist das gewollt, einen Kommentar hineinschreiben
 apply-nothing = die Datei enthält kein Dokument
 apply-empty-folder = das Verzeichnis { $folder } enthält kein Dokument. Gelesen werden nur Dateien mit den Endungen { $ends }
 apply-twice = Dokument { $number } ({ $name }) ist doppelt

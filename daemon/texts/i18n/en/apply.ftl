@@ -23,6 +23,7 @@ apply-waiting = waiting for approvals
 apply-failed = failed
 apply-partly = { $name }: only part of the document was stored before the failure. Read the resource again, then apply the rest.
 apply-empty-folder = the directory { $folder } has no document. Only files that end with { $ends } are read
+apply-empty-file = { $file } is empty, so it has no document. Check the program that writes it. If that is intended, put a comment into it
 apply-nothing = the file has no document
 apply-twice = document { $number } ({ $name }) is a duplicate
 apply-wrong = document { $number } ({ $name }): { $reason }

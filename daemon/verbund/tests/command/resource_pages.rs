@@ -21,6 +21,7 @@ fn page_lists_every_kind() {
         assert!(page.send(&format!("GET {path}"), "").starts_with("HTTP/1.1 200"), "{path}");
     }
 
-    cli.run(&["--context", "anna", "node", "away", "0.1", "--for", "10m", "--yes"]).unwrap();
+    let away = "--context anna node away 0.1 --for 10m --accept quorum-loss --yes";
+    cli.run(&Vec::from_iter(away.split(' '))).unwrap();
     page.shows("/resources/absences", "0.1");
 }

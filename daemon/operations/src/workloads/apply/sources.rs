@@ -140,7 +140,13 @@ pub fn files_at(path: &Path, recursive: bool) -> Result<Vec<PathBuf>, Failure> {
 
 fn in_file(file: &Path) -> Result<Vec<FileDocument>, Failure> {
     let text = verbund_client::read_argument(file, MAX_FILE)?;
-    let all = in_text(&file.display().to_string(), &text)?;
+    let name = file.display().to_string();
+    // A failed generator leaves such a file, and `--prune` would delete its workloads.
+    if text.trim().is_empty() {
+        return Err(Failure::usage(t!("apply-empty-file", file = name)));
+    }
+
+    let all = in_text(&name, &text)?;
     Ok(all.into_iter().map(|one| FileDocument { file: Some(file.to_owned()), ..one }).collect())
 }
 
@@ -208,6 +214,22 @@ mod tests {
         assert_eq!(names(&[path("notes.txt"), path("a.yml")], false), ["notes.txt", "a.yml"]);
         fs::create_dir(path("empty")).unwrap();
         assert!(in_files(&[path("empty")], false).is_err());
+    }
+
+    #[test]
+    fn empty_file_is_refused_beside_others() {
+        let directory = tempfile::tempdir().unwrap();
+        let (full, empty) = (directory.path().join("a.yaml"), directory.path().join("b.yaml"));
+        fs::write(&full, "metadata: {name: a}").unwrap();
+        fs::write(&empty, "\n").unwrap();
+
+        for paths in [vec![full, empty.clone()], vec![directory.path().to_owned()]] {
+            let Err(failure) = in_files(&paths, false) else { panic!("{paths:?} are accepted") };
+            assert!(failure.to_string().contains("b.yaml"), "{failure}");
+        }
+
+        fs::write(&empty, "# switched off\n").unwrap();
+        assert_eq!(names(&[directory.path().to_owned()], false), ["a"]);
     }
 
     #[test]

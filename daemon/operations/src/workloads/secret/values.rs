@@ -125,10 +125,11 @@ fn lines(
     let shown = path.display().to_string();
     // Comments may be in any encoding.
     let text = Zeroizing::new(FileText::decode(text).lossy().into_owned());
-    let mut rest = text.as_bytes().split(|byte| *byte == b'\n').enumerate().peekable();
+    let mut rest =
+        text.lines().flat_map(|line| line.split('\r')).map(str::as_bytes).enumerate().peekable();
 
     while let Some((number, line)) = rest.next() {
-        let line = line.strip_suffix(b"\r").unwrap_or(line).trim_ascii_start();
+        let line = line.trim_ascii_start();
         if line.is_empty() || line.starts_with(b"#") {
             continue;
         }
@@ -270,6 +271,9 @@ mod tests {
         let values = read(&[], Some(&path)).unwrap();
         let all: Vec<_> = values.iter().collect();
         assert_eq!(all, [("PASSWORD", &b"a=b \"c\""[..]), ("USER", b"wohngeld")]);
+        std::fs::write(&path, "A=1\rB=2\r").unwrap();
+        let values = read(&[], Some(&path)).unwrap();
+        assert_eq!(Vec::from_iter(values.iter()), [("A", &b"1"[..]), ("B", b"2")]);
         std::fs::write(&path, "USER=x\nhunter2\n").unwrap();
         let wrong = read(&[], Some(&path)).unwrap_err().to_string();
         assert!(wrong.contains('2') && !wrong.contains("hunter2"), "{wrong}");
