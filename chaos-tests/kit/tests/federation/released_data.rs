@@ -21,9 +21,17 @@ const WRITE: &str = "--context sued create role admin auditor --org komm-one";
 
 /// Daemons rewrite these kinds, so only their names are compared.
 const REWRITTEN: [&str; 5] = ["leases", "presences", "crypto-abilities", "verdicts", "incidents"];
-/// Daemons write the status of these kinds, and so their version.
-const UPDATED: [&str; 7] =
-    ["placements", "orders", "statements", "replications", "changes", "data-copies", "outages"];
+/// Daemons and agents write the status of these kinds, and so their version.
+const UPDATED: [&str; 8] = [
+    "clusters",
+    "placements",
+    "orders",
+    "statements",
+    "replications",
+    "changes",
+    "data-copies",
+    "outages",
+];
 /// The kinds that are compared after a restore, which itself checks the hash of the whole state.
 const RESTORED: [&str; 7] =
     ["workloads", "secrets", "orders", "catalogue", "organisations", "sites", "role-bindings"];

@@ -125,7 +125,7 @@ async fn roles_owners_and_coordinator_keys_can_be_replaced() {
         assert_eq!(told.matches(coordinator).count(), 1, "{told}");
     }
     scene.run("s1", &["create", "role", "admin", "softwarebetreiber", "--org", "o1"], &[0]);
-    let proposal = scene.proposed("coordinator-1", &["update", "workload", "kfz", "--to", "o1"]);
+    let proposal = scene.proposed("coordinator-1", &["update", "workload", "kfz", "--org", "o1"]);
     scene.run("coordinator-2", &["approve", &proposal, "--yes"], &[8]);
     assert_eq!(scene.owner(), "o3", "the new owner must approve the change first");
     scene.run("s1", &["approve", &proposal, "--yes"], &[0]);

@@ -506,12 +506,13 @@ impl Ready {
 
     /// Returns the hash of the plan that the log must expect, if the user has seen the plan with
     /// the id `seen`. Returns `None` if nothing would change. Fails if the plan has changed since.
+    /// The preview for volumes passes the hash of the placement instead of an id.
     pub async fn expected(&self, client: &Client, seen: Hash) -> Result<Option<Hash>, Failure> {
         if self.is_unchanged() {
             return Ok(None);
         }
         let dry = client.plan(&self.planned()).await?.value;
-        if seen != self.plan_id(&dry) {
+        if seen != self.plan_id(&dry) && seen != dry.hash {
             return Err(Failure::new(t!(
                 "apply-plan-other",
                 workload = self.workload.name.to_string()
