@@ -52,13 +52,15 @@ impl ImageFile {
     pub fn unpacked_program(root: &Path, source: &Path, path: &str) -> Result<Vec<Self>> {
         ensure!(source.is_file(), "{} is not a file", source.display());
         let mut files = vec![Self::copy(source, path, 0o755)];
-        let mut ldd = Command::new("ldd");
+
+        // An image has no cache of the loader, so it would not find the libraries of another compiler.
+        let folder = format!("lib/{}-linux-gnu", std::env::consts::ARCH);
+        let mut folders = vec![Path::new("/").join(&folder)];
         if root != Path::new("/") {
-            ldd.env(
-                "LD_LIBRARY_PATH",
-                root.join(format!("usr/lib/{}-linux-gnu", std::env::consts::ARCH)),
-            );
+            folders.insert(0, root.join("usr").join(&folder));
         }
+        let mut ldd = Command::new("ldd");
+        ldd.env("LD_LIBRARY_PATH", std::env::join_paths(folders)?);
         // ldd returns an error for a static program, so only its output counts.
         let listed = ldd.arg(source).output().context("starting ldd")?;
         let listed = String::from_utf8_lossy(&listed.stdout).into_owned();
