@@ -91,9 +91,9 @@ pub fn binary() -> Result<PathBuf> {
         None => {
             BUILT.as_ref().map_err(|error| anyhow!("{error:#}"))?;
             let own = std::env::current_exe()?;
-            let directory =
-                own.parent().filter(|d| !d.ends_with("deps")).or_else(|| own.parent()?.parent());
-            directory.context("this program has no directory")?.join("verbund")
+            // Cargo keeps the programs of tests some levels below the binaries.
+            let mut candidates = own.ancestors().skip(1).map(|folder| folder.join("verbund"));
+            candidates.find(|path| path.is_file()).unwrap_or_else(|| own.with_file_name("verbund"))
         }
     };
     if !path.is_file() {

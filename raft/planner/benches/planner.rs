@@ -263,7 +263,5 @@ fn most_memory() -> Option<u64> {
 
 /// Returns cargo's target folder.
 fn target() -> PathBuf {
-    let exe = std::env::current_exe().expect("a running program has a path");
-    // The program is target/release/deps/planner-…, three levels below.
-    exe.ancestors().nth(3).map_or_else(std::env::temp_dir, PathBuf::from)
+    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).with_file_name("")
 }
