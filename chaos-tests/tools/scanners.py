@@ -7,20 +7,20 @@ import sslyze
 from authority import Authority
 from federation import Program, free_ports
 from findings import Findings
-from sslyze.mozilla_tls_profile.tls_config_checker import (
-    SCAN_COMMANDS_NEEDED_BY_MOZILLA_CHECKER,
+from sslyze.tls_config_checker.tls_config_checker import (
+    SCAN_COMMANDS_NEEDED_BY_TLS_CONFIG_CHECKER,
     ServerNotCompliantWithTlsConfiguration,
     TlsConfigurationAsJson,
     check_server_against_tls_configuration,
 )
 
-# TR-02102-2, 3.4 for TLS 1.3 as a profile for sslyze, with lifetimes from TR-03116-TS. sslyze does not know post-quantum groups.
+# TR-02102-2, 3.4 for TLS 1.3 as a profile for sslyze, with lifetimes from TR-03116-TS. Verbund adds one hybrid group.
 NONE = {"caddy": [], "go": [], "iana": [], "openssl": []}
 TR_02102_2 = TlsConfigurationAsJson(
     tls_versions={"TLSv1.3"},
     ciphersuites={"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_AES_128_CCM_SHA256"},
     ciphers=NONE,
-    tls_curves={"secp256r1", "secp384r1", "secp521r1"},
+    tls_curves={"secp256r1", "secp384r1", "secp521r1", "SecP256r1MLKEM768"},
     ecdh_param_size=250,
     dh_param_size=3000,
     certificate_types={"ecdsa"},
@@ -54,7 +54,7 @@ def sslyze_finds(port, anchor):
     scan = sslyze.ServerScanRequest(
         server_location=sslyze.ServerNetworkLocation(hostname="localhost", port=port, ip_address="127.0.0.1"),
         network_configuration=sslyze.ServerNetworkConfiguration(tls_server_name_indication="localhost"),
-        scan_commands=SCAN_COMMANDS_NEEDED_BY_MOZILLA_CHECKER | {sslyze.ScanCommand.TLS_1_3_EARLY_DATA},
+        scan_commands=SCAN_COMMANDS_NEEDED_BY_TLS_CONFIG_CHECKER | {sslyze.ScanCommand.TLS_1_3_EARLY_DATA},
         scan_commands_extra_arguments=sslyze.ScanCommandsExtraArguments(
             certificate_info=sslyze.CertificateInfoExtraArgument(custom_ca_file=anchor)
         ),
