@@ -1,6 +1,7 @@
 //! Measures a cluster through its API.
 
 use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use http::Request;
@@ -83,8 +84,7 @@ async fn usable_kinds(objects: &Objects, known: &kinds::KindTable) -> BTreeSet<A
     usable
 }
 
-/// Returns an [`Observation::snapshot_kind`] for each storage class that has snapshots. Returns none
-/// if the classes cannot be read, which must not make the cluster unfit for other workloads.
+/// Returns an [`Observation::snapshot_kind`] for each storage class that has snapshots.
 async fn snapshot_kinds(
     objects: &Objects,
     known: &kinds::KindTable,
@@ -94,13 +94,30 @@ async fn snapshot_kinds(
     let path = kind.path(None);
     let listed =
         tokio::time::timeout(EXTENSION_TIMEOUT, objects.server.list(As::Agent, &path, None));
-    let snapshot_classes = listed.await.ok().and_then(Result::ok).unwrap_or_default();
+    let read = match listed.await {
+        Ok(read) => read.map_err(|error| error.to_string()),
+        Err(timeout) => Err(timeout.to_string()),
+    };
+    let snapshot_classes = last_known(&objects.snapshot_classes, read);
 
     let usable = storage_classes
         .iter()
         .filter(|class| SnapshotClasses::of(class, storage_classes, &snapshot_classes).is_some());
     let names = usable.filter_map(|class| class["metadata"]["name"].as_str());
     names.map(Observation::snapshot_kind).collect()
+}
+
+/// Returns the snapshot classes that were just read, or after a failure the earlier ones. A failed
+/// read must not make the cluster unfit for any workload.
+fn last_known(known: &Mutex<Vec<Value>>, read: Result<Vec<Value>, String>) -> Vec<Value> {
+    let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
+    match read {
+        Ok(classes) => *known = classes,
+        Err(error) => {
+            tracing::warn!(%error, "cannot read the snapshot classes; using the last known ones")
+        }
+    }
+    known.clone()
 }
 
 fn names(objects: &[Value]) -> BTreeSet<String> {
@@ -184,4 +201,17 @@ async fn storage(
     }
 
     Ok(Storage { all, foreign })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failed_read_keeps_the_snapshot_classes() {
+        let (known, classes) = (Mutex::default(), vec![Value::from("fast")]);
+        assert_eq!(last_known(&known, Ok(classes.clone())), classes);
+        assert_eq!(last_known(&known, Err("timeout".to_owned())), classes);
+        assert!(last_known(&known, Ok(Vec::new())).is_empty());
+    }
 }

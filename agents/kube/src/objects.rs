@@ -60,6 +60,8 @@ pub struct Objects {
     pub operator: Operator,
     pub applied: Applied,
     pub unread: Unread,
+    /// The snapshot classes of the last successful read.
+    pub snapshot_classes: Mutex<Vec<Value>>,
     namespaced: Mutex<HashMap<WorkloadName, Trace>>,
     /// The same for cluster-scoped kinds. It applies to all workloads together.
     cluster: Mutex<Trace>,
@@ -75,6 +77,7 @@ impl Objects {
             operator,
             applied,
             unread,
+            snapshot_classes: Mutex::default(),
             namespaced: Mutex::default(),
             cluster: Mutex::default(),
         }

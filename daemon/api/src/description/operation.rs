@@ -194,7 +194,7 @@ impl<'a> Operation<'a> {
     }
 }
 
-/// Returns an answer without a body. Every answer has two headers besides the given ones.
+/// Returns an answer without a body. It also has the headers that every answer has.
 fn response(description: &str, headers: &[&str]) -> Value {
     let named = headers.iter().chain(&["Verbund-Format", "Verbund-Request"]);
     let headers: Map<String, Value> = named

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
-use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole, Workload};
@@ -130,11 +129,10 @@ impl Lists for Client {
 
     async fn own_organisation(&self) -> Result<Option<OrgName>, Failure> {
         let Some(own) = self.known_key() else { return Ok(None) };
-        match self.get_stale(Kind::Key, &own.to_string()).await {
-            // With need to know, a user without a role may look up no key.
-            Err(failure) if failure.kind() == Some(ProblemKind::NotAuthorised) => Ok(None),
-            key => Ok(key?.as_ref().and_then(organisation_of)),
-        }
+        // With need to know, a user without a role may look up no key.
+        let key =
+            crate::unread::unless_forbidden(self.get_stale(Kind::Key, &own.to_string()).await)?;
+        Ok(key.as_ref().and_then(organisation_of))
     }
 
     fn is_part(&self) -> bool {
