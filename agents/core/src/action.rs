@@ -49,6 +49,8 @@ pub enum Why {
     NoPods,
     /// The database of a standby cannot follow the primary.
     CannotFollow,
+    /// Another site is excluded or suspended, so no data may pass.
+    Distrusted,
     /// While these instances of a database run, the operator does not start its primary.
     BlocksPrimary,
     /// It is a step in the life of a snapshot. The application does not depend on it.

@@ -62,6 +62,9 @@ fn namespace_body(facts: &Facts) -> Value {
         annotations[names::FEDERATION] = facts.federation.as_str().into();
         annotations[names::FEDERATION_GENERATION] = facts.federation_generation.to_string().into();
     }
+    if facts.cut_off > 0 {
+        body["metadata"]["annotations"][names::CUT_OFF] = facts.cut_off.to_string().into();
+    }
     if facts.orphan {
         body["metadata"]["annotations"][names::ORPHAN] = "true".into();
     }

@@ -9,7 +9,7 @@ use verbund_model::resource::{StoredObject, Usage};
 use crate::facts::Facts;
 use crate::names;
 use crate::object::ObjectKey;
-use crate::observed::{NamespaceState, ObservedCopy};
+use crate::observed::{NamespaceState, ObservedCopy, ObservedVolume};
 use crate::stored::Stock;
 use crate::{base, pods};
 
@@ -43,7 +43,8 @@ pub struct DataObject {
     pub size: Option<String>,
     /// Storage class of a claim. `null` for other objects.
     pub class: Option<String>,
-    /// Phase from the object's status, such as `Bound`.
+    /// Phase from the object's status, such as `Bound`. `Retained` for a `PersistentVolume` that
+    /// the storage keeps when its claim is deleted.
     pub phase: Option<String>,
     /// Time at which the object was created (RFC 3339, by the cluster's clock).
     pub created: Option<String>,
@@ -54,6 +55,14 @@ pub struct DataObject {
 }
 
 impl DataObject {
+    const RETAINED: &str = "Retained";
+
+    /// Returns true for a volume that no order deletes.
+    #[must_use]
+    pub fn is_retained(&self) -> bool {
+        self.phase.as_deref() == Some(Self::RETAINED)
+    }
+
     /// Returns `Kind/name`.
     #[must_use]
     pub fn id(&self) -> String {
@@ -99,6 +108,21 @@ impl WorkloadData {
             },
             objects,
         })
+    }
+
+    /// Adds the volumes that outlive their claims, unless the manifests have them.
+    pub fn mark_retained(&mut self, volumes: &[ObservedVolume]) {
+        for volume in volumes.iter().filter(|volume| volume.is_retained) {
+            let object = DataObject {
+                name: volume.name.clone(),
+                phase: Some(DataObject::RETAINED.to_owned()),
+                ..other("PersistentVolume", &Value::Null)
+            };
+            if !self.objects.iter().any(|known| known.id() == object.id()) {
+                self.objects.push(object);
+            }
+        }
+        self.objects.sort();
     }
 
     /// Adds the usage of each claim, and marks or adds the other objects that are kept.

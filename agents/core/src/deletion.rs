@@ -3,11 +3,10 @@
 //! A driver deletes only what a [`Deletion`] names. Only this module can create one, and each of its
 //! constructors checks the reason why no data is lost, or why its owner wants that.
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use verbund_model::ClusterName;
+pub use verbund_model::resource::Clearing;
 use verbund_model::resource::{ApiKind, Postgres, Replication, StoredObject};
-use verbund_model::{ClusterName, WorkloadName};
 
 use crate::object::{Object, ObjectKey, Origin};
 use crate::observed::{NamespaceState, ObservedCopy};
@@ -29,31 +28,6 @@ const GROUPS_WITHOUT_DATA: [&str; 12] = [
     "traefik.containo.us",
     "traefik.io",
 ];
-
-/// An order to delete data of a workload in a cluster. The caller signs all fields. So no site can
-/// redirect the order to another cluster, and it cannot be used again for a later copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct Clearing {
-    /// Name of the workload.
-    pub workload: WorkloadName,
-    /// Name of the cluster.
-    pub cluster: ClusterName,
-    /// Last epoch of the workload. The order becomes void when the workload is activated again in
-    /// any cluster.
-    pub epoch: u64,
-    /// The kept objects to delete, each as `Kind/name`. If there are none, the order is for
-    /// everything that a former copy left.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub objects: Vec<String>,
-}
-
-impl Clearing {
-    #[must_use]
-    pub const fn of_everything(workload: WorkloadName, cluster: ClusterName, epoch: u64) -> Self {
-        Self { workload, cluster, epoch, objects: Vec::new() }
-    }
-}
 
 /// The permission to delete one object.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,6 +12,7 @@ use verbund_model::{
     ClusterName, Document, FederationId, OrgName, PublicKey, SecretName, SiteName, WorkloadName,
 };
 
+use crate::distrust::Distrust;
 use crate::pod_security::Level;
 
 /// The task of the agent for a copy.
@@ -76,6 +77,8 @@ pub struct DesiredCopy {
     pub stored: Option<Vec<StoredObject>>,
     /// The excluded organisations. Only their workloads are handed over.
     pub excluded: Arc<[OrgName]>,
+    #[serde(default, skip_serializing_if = "Distrust::is_empty")]
+    pub distrust: Distrust,
 }
 
 /// The version that a copy should run.
@@ -175,6 +178,12 @@ impl DesiredCopy {
         matches!(self.mode, Mode::Exclusive { .. })
     }
 
+    /// Returns the excluded or suspended cluster that this standby must not follow.
+    #[must_use]
+    pub fn cut_off_from(&self) -> Option<&ClusterName> {
+        self.distrust.source.as_ref().filter(|_| self.role == DesiredRole::Standby)
+    }
+
     /// Returns false between the command that creates a workload and the one that adds its
     /// manifests.
     #[must_use]
@@ -262,6 +271,10 @@ pub struct DesiredLease {
 pub struct Desired {
     /// The log index of the replicated state on which this is based.
     pub index: u64,
+    /// The log format of that state. 0 if the daemon does not name it.
+    pub format: u32,
+    /// Counts the changes of the daemon's directives that this includes. Agents do not get it.
+    pub directives: u64,
     pub cluster: ClusterName,
     /// `None` if no lease is open.
     pub lease: Option<DesiredLease>,
@@ -276,6 +289,8 @@ impl Desired {
     pub const fn nothing(cluster: ClusterName) -> Self {
         Self {
             index: 0,
+            format: 0,
+            directives: 0,
             cluster,
             lease: None,
             cluster_kinds: BTreeSet::new(),

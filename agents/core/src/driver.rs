@@ -18,7 +18,7 @@ use crate::dry_run::{ToTry, TriedObject, TryOutcome};
 use crate::images::ImageAnswers;
 use crate::mirror::MirrorAnswers;
 use crate::object::{Object, ObjectKey, Scopes};
-use crate::observed::{Observed, ObservedCopy};
+use crate::observed::{Observed, ObservedCopy, ObservedVolume};
 use crate::postgres::DatabaseReading;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -239,6 +239,38 @@ pub trait Driver: Send + Sync + 'static {
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
         let _ = (workload, data, mark);
         std::future::ready(Ok(()))
+    }
+
+    /// Opens or closes the port at which other sites reach a database. Succeeds if there is none.
+    fn set_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        is_open: bool,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send {
+        let _ = (workload, data, is_open);
+        std::future::ready(Ok(()))
+    }
+
+    /// Ends the sessions of a database that do not come from the pods of its namespace. That of
+    /// `standby` stays, unless another one claims the same name.
+    fn end_remote_sessions(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        standby: Option<&str>,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send {
+        let _ = (workload, data, standby);
+        std::future::ready(Ok(()))
+    }
+
+    /// Returns the volumes of a workload's present and former claims.
+    fn volumes(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Future<Output = Result<Vec<ObservedVolume>, Self::Error>> + Send {
+        let _ = workload;
+        std::future::ready(Ok(Vec::new()))
     }
 
     /// Lists the objects of a kind in all namespaces, with the agent's own rights. A kind that the

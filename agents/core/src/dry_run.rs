@@ -97,6 +97,7 @@ impl ServerDryRun {
             release: None,
             stored: None,
             excluded: there.map(|copy| copy.excluded.clone()).unwrap_or_default(),
+            distrust: Default::default(),
         }
     }
 }

@@ -2,7 +2,7 @@
 //! when the desired state is unknown.
 
 use serde_json::Value;
-use verbund_model::resource::{FenceLevel, Mode};
+use verbund_model::resource::{FenceLevel, Millis, Mode};
 use verbund_model::{FederationId, OrgName};
 
 use crate::desired::DesiredCopy;
@@ -53,6 +53,8 @@ pub struct Facts {
     /// True if the workload was deleted, or a recovery has lost it. Another organisation may then
     /// have its name.
     pub orphan: bool,
+    /// The time since which this standby is cut off from its source, or 0.
+    pub cut_off: Millis,
     /// The start commands of images (see `images`). Empty if none are recorded.
     pub images: String,
     /// The references to copied images (see `mirror`). Empty if none are recorded.
@@ -84,6 +86,7 @@ impl Facts {
             fenced: false,
             standby: false,
             orphan: false,
+            cut_off: 0,
             images: String::new(),
             mirror: String::new(),
         }
@@ -113,6 +116,7 @@ impl Facts {
             fenced: metadata["labels"][names::FENCED] == "true",
             standby: metadata["labels"][names::STANDBY] == "true",
             orphan: metadata["annotations"][names::ORPHAN] == "true",
+            cut_off: number(names::CUT_OFF),
             images: text("annotations", names::IMAGES),
             mirror: text("annotations", names::MIRROR),
         }

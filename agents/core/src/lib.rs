@@ -30,6 +30,7 @@ pub mod requests;
 pub mod object;
 pub mod pods;
 
+pub mod distrust;
 pub mod pod_security;
 
 pub mod desired;
@@ -98,6 +99,7 @@ pub use desired::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
     Measuring, Release, SealedCopy, SecretContent, SecretText,
 };
+pub use distrust::Distrust;
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured, ObjectPage};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
 pub use facts::{Facts, Membership, Owner};
@@ -106,7 +108,9 @@ pub use inventory::Inventory;
 pub use manifest::Cluster;
 pub use mirror::{Mirror, MirrorAnswers, MirrorNeeds};
 pub use object::{Object, ObjectKey, Origin, Scope, Scopes};
-pub use observed::{NamespaceState, Observed, ObservedCopy, ObservedObject, ObservedPod, Since};
+pub use observed::{
+    NamespaceState, Observed, ObservedCopy, ObservedObject, ObservedPod, ObservedVolume, Since,
+};
 pub use question::{AgentAnswer, ProofQuery, Proofs, Question};
 pub use reconcile::{Given, Right, is_handed_over, keys, reconcile};
 pub use render::Context;

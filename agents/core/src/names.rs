@@ -29,6 +29,9 @@ pub const FEDERATION_GENERATION: &str = "verbund.de/federation-generation";
 /// Annotation of the namespace: `true` if the log does not have its workload, because it was
 /// deleted, or a recovery has lost it.
 pub const ORPHAN: &str = "verbund.de/orphan";
+/// Annotation of a standby's namespace: the time after which nothing has arrived from an excluded
+/// or suspended site, in milliseconds since 1970.
+pub const CUT_OFF: &str = "verbund.de/cut-off";
 /// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel
 /// workload.
 pub const GENERATION: &str = "verbund.de/generation";

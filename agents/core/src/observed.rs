@@ -97,6 +97,17 @@ pub struct ObservedPod {
     pub claims: Vec<String>,
 }
 
+/// A `PersistentVolume` that is bound to a claim of a workload, or was.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ObservedVolume {
+    pub name: String,
+    pub claim: String,
+    /// True if that claim is gone, even if another one has its name now.
+    pub is_released: bool,
+    /// True if it outlives its claim: by the policy `Retain`, or because nothing has deleted it.
+    pub is_retained: bool,
+}
+
 /// Everything in the cluster that belongs to one workload.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ObservedCopy {

@@ -8,6 +8,7 @@
 mod backups;
 pub(crate) mod certificates;
 mod commits;
+mod exposure;
 mod fields;
 mod image;
 mod lag;
@@ -26,6 +27,8 @@ use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replicatio
 
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
+pub(crate) use self::exposure::awaited_credentials;
+pub use self::exposure::exposed_credentials;
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
@@ -131,6 +134,13 @@ impl<'a> Database<'a> {
         self.live.as_ref().is_some_and(|live| {
             live["spec"]["replica"]["primary"] == *objects::site_name(self.here)
         })
+    }
+
+    /// Returns the excluded or suspended cluster that the `Cluster` in the API server follows.
+    pub(crate) fn distrusted_primary(&self) -> Option<&'a ClusterName> {
+        let primary = &self.live.as_ref()?["spec"]["replica"]["primary"];
+        let mut others = self.copy.distrust.clusters.iter().filter(|other| *other != self.here);
+        others.find(|other| *primary == *objects::site_name(other))
     }
 
     fn local(&self, log: &Replication) -> Local {
@@ -381,6 +391,14 @@ pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
         }
         DesiredRole::Gone { .. } => false,
     }
+}
+
+/// Returns the name under which a trusted standby receives the rows of this primary.
+#[must_use]
+pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
+    let standby = copy.database.as_ref()?.replication.as_ref()?.standby.as_ref()?;
+    let is_primary = copy.role != DesiredRole::Standby;
+    (is_primary && !copy.distrust.has_excluded_standby).then(|| objects::site_name(standby))
 }
 
 /// Returns true while the operator promotes or demotes the database of a copy.

@@ -2,6 +2,7 @@
 //! lease.
 
 mod activate;
+mod barrier;
 mod data;
 mod database;
 mod fence;
@@ -22,6 +23,7 @@ use crate::desired::{DesiredCopy, DesiredRole};
 use crate::facts::{Facts, Membership, Owner};
 use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy, ObservedPod};
+use crate::postgres::Database;
 use crate::readiness::with_trouble;
 use crate::render::{Context, render};
 use crate::stored::Stock;
@@ -64,6 +66,9 @@ pub struct Given {
     pub federation: Option<Membership>,
     /// The time of day.
     pub now: Millis,
+    /// True if the desired state cannot be read, and the daemon says that the workload's replicas
+    /// must not run because of an exclusion or a suspension.
+    pub is_barred: bool,
 }
 
 /// Returns the actions for one workload, in the order in which to carry them out. If an action
@@ -89,6 +94,15 @@ pub fn reconcile(
         actions: Vec::new(),
     };
     let observed = &*observed.since(given.floor);
+
+    if let NamespaceState::Ours(namespace) = &observed.namespace
+        && let facts = Facts::read(&namespace.live)
+        && given.is_barred
+        && facts.fenced
+    {
+        work.bar(&facts, observed);
+        return work.actions;
+    }
 
     match desired {
         None => work.unknown(observed, given),
@@ -214,6 +228,10 @@ impl Work<'_> {
             }
         }
 
+        if copy.distrust.exposes_files() && copy.cut_off_from().is_none() {
+            self.remove_copiers(observed);
+        }
+
         // Without its pods, the claims of an operator look unused. A failover must still know them.
         let is_settled = match copy.role {
             DesiredRole::Active => facts.as_ref().is_some_and(|facts| !facts.fenced),
@@ -308,6 +326,13 @@ impl Work<'_> {
 
         if copy.is_exclusive() {
             let stands_by = facts.is_some_and(|facts| fence::stands_by(facts, observed));
+            // Without the lease, too, the database must not catch up with a distrusted primary.
+            let is_held = given.right == Right::Held { generation: copy.generation };
+            let follows = context.database.and_then(Database::distrusted_primary);
+            if let Some(facts) = facts.filter(|_| follows.is_some() && !is_held) {
+                return self.bar(facts, observed);
+            }
+
             match given.right {
                 Right::Held { generation } if generation == copy.generation => {}
                 Right::Starting => {
@@ -348,7 +373,9 @@ impl Work<'_> {
             }
         }
 
-        self.activate(copy, facts, observed, context);
+        if !facts.is_some_and(|facts| self.promote_stopped(copy, facts, observed, context)) {
+            self.activate(copy, facts, observed, context);
+        }
     }
 
     fn standby(
@@ -358,6 +385,9 @@ impl Work<'_> {
         observed: &ObservedCopy,
         context: &Context<'_>,
     ) {
+        if let Some(source) = copy.cut_off_from() {
+            return self.cut_off(copy, source, facts, observed);
+        }
         if facts.is_some_and(|facts| self.retire_database(copy, facts, observed, context)) {
             return;
         }

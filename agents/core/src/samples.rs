@@ -54,6 +54,7 @@ pub(crate) fn copy(mode: Mode, role: DesiredRole, epoch: u64, bodies: &[Value]) 
         release: None,
         stored: None,
         excluded: Arc::new([]),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts { cpu_millis: 500, pods: 2, ..Amounts::default() },

@@ -113,7 +113,8 @@ impl Stock {
         kept.map(|item| (&item.key, &*item.live))
     }
 
-    pub(crate) fn usage(&self, kind: &str, name: &str) -> Option<Usage> {
+    #[must_use]
+    pub fn usage(&self, kind: &str, name: &str) -> Option<Usage> {
         let mut all = self.items.iter().chain(&self.secrets);
         all.find(|item| item.key.kind.kind == kind && item.key.name == name).map(|item| item.usage)
     }

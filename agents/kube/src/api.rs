@@ -3,12 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::OptionFuture;
 use http::Request;
 use http::header::{HeaderName, HeaderValue};
 use http_body_util::BodyExt as _;
-use kube::Client;
-use kube::api::{GetParams, ListMeta, ListParams};
+use k8s_openapi::api::core::v1::Pod;
+use kube::api::{AttachParams, GetParams, ListMeta, ListParams};
 use kube::client::Body;
+use kube::{Api, Client};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -19,6 +21,7 @@ use verbund_model::WorkloadName;
 
 use crate::error::KubeError;
 
+const IMPERSONATE: HeaderName = HeaderName::from_static("impersonate-user");
 /// Number of objects in one page of a list.
 const PAGE: u32 = 500;
 /// Maximum number of pages of one list: a million objects.
@@ -99,12 +102,7 @@ impl Server {
         let As::Workload(workload) = who else { return self.repeated(what, &request, most).await };
 
         let mut request = request;
-        let account = format!("system:serviceaccount:{workload}:{}", names::SERVICE_ACCOUNT);
-        // A workload's name has only letters, digits and hyphens.
-        let account = HeaderValue::from_str(&account);
-        let account = account
-            .map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })?;
-        request.headers_mut().insert(HeaderName::from_static("impersonate-user"), account);
+        request.headers_mut().insert(IMPERSONATE, account(workload, what)?);
 
         let mut last = match self.repeated(what, &request, most).await {
             Err(error) if error.lacks_right() => error,
@@ -120,6 +118,42 @@ impl Server {
             }
         }
         Err(last)
+    }
+
+    /// Runs a command in a container, with the workload's rights. Fails unless it exits with 0.
+    pub async fn exec(
+        &self,
+        workload: &WorkloadName,
+        pod: &str,
+        container: &str,
+        command: &[&str],
+    ) -> Result<(), KubeError> {
+        let what = format!("running {} in {workload}/{pod}", command.first().unwrap_or(&""));
+        let (client, account) = (self.client.clone(), account(workload, &what)?);
+        let impersonating = tower::service_fn(move |mut request: Request<Body>| {
+            request.headers_mut().insert(IMPERSONATE, account.clone());
+            let client = client.clone();
+            async move { client.send(request).await }
+        });
+        let pods: Api<Pod> = Api::default_namespaced(Client::new(impersonating, workload.as_str()));
+
+        let ended = async {
+            let params = AttachParams::default().container(container).stdout(false);
+            let process = pods.exec(pod, command.to_vec(), &params).await;
+            let mut process = process.map_err(|error| KubeError::of(&what, error))?;
+            Ok(OptionFuture::from(process.take_status()).await.flatten())
+        };
+        let silent = |_| KubeError::Silent { what: what.clone(), seconds: self.timeout.as_secs() };
+        let status: Result<_, KubeError> =
+            tokio::time::timeout(self.timeout, ended).await.map_err(silent)?;
+
+        match status? {
+            Some(status) if status.status.as_deref() == Some("Success") => Ok(()),
+            status => {
+                let why = status.and_then(|status| status.message);
+                Err(KubeError::Answer { what, why: why.unwrap_or_else(|| "no result".to_owned()) })
+            }
+        }
     }
 
     /// Sends a request, and retries after transient failures.
@@ -221,6 +255,13 @@ impl Server {
 
         Err(KubeError::Answer { what, why: "the list has too many pages".to_owned() })
     }
+}
+
+/// Returns the user name of a workload's ServiceAccount.
+fn account(workload: &WorkloadName, what: &str) -> Result<HeaderValue, KubeError> {
+    // A workload's name has only letters, digits and hyphens.
+    HeaderValue::from_str(&format!("system:serviceaccount:{workload}:{}", names::SERVICE_ACCOUNT))
+        .map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })
 }
 
 /// Returns one page of a list, with the agent's own rights.

@@ -13,7 +13,7 @@ use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
     ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
     MirrorAnswers, NamespaceState, Object, ObjectKey, ObjectPage, Observed, ObservedCopy,
-    ObservedObject, ObservedPod, TryOutcome, base, names,
+    ObservedObject, ObservedPod, ObservedVolume, TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
 use verbund_model::resource::{ApiKind, Postgres};
@@ -26,7 +26,9 @@ use crate::images::{Configurations, Copies, Images};
 use crate::objects::{Objects, ObservedObjects, owned_by};
 use crate::registry::{Registries, SiteRegistry};
 use crate::watches::{self, Watched};
-use crate::{database, events, logs, measure, pods, rules, snapshots, stop, stranded};
+use crate::{
+    database, events, logs, measure, pods, port, rules, snapshots, stop, stranded, volumes,
+};
 
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -333,6 +335,34 @@ impl Driver for KubeDriver {
         mark: u64,
     ) -> Result<(), KubeError> {
         database::nudge(&self.objects.server, workload, data, mark).await
+    }
+
+    async fn set_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        is_open: bool,
+    ) -> Result<(), KubeError> {
+        if !matches!(self.namespace(workload).await?, NamespaceState::Ours(_)) {
+            return Ok(());
+        }
+        port::set(&self.objects.server, workload, data, is_open).await
+    }
+
+    async fn end_remote_sessions(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        standby: Option<&str>,
+    ) -> Result<(), KubeError> {
+        if !matches!(self.namespace(workload).await?, NamespaceState::Ours(_)) {
+            return Ok(());
+        }
+        port::end_remote_sessions(&self.objects.server, workload, data, standby).await
+    }
+
+    async fn volumes(&self, workload: &WorkloadName) -> Result<Vec<ObservedVolume>, KubeError> {
+        volumes::list(&self.objects.server, workload).await
     }
 
     async fn page(&self, kind: &ApiKind, from: Option<&str>) -> Result<ObjectPage, Problem> {

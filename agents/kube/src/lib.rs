@@ -43,12 +43,14 @@ mod nodes;
 mod objects;
 mod operator;
 mod pods;
+mod port;
 mod registry;
 mod rules;
 mod snapshots;
 mod stop;
 mod stranded;
 mod unread;
+mod volumes;
 mod watches;
 
 pub use connect::{ConnectError, Connection, connect};

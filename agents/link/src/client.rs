@@ -9,7 +9,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status, Streaming};
-use verbund_agent_core::{Desired, DesiredCopy};
+use verbund_agent_core::{Desired, DesiredCopy, Distrust};
 use verbund_identity::LoginRequest;
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, Outcome, WorkloadName};
@@ -171,6 +171,12 @@ impl Link {
         Ok(Sessions { open, ..sessions })
     }
 
+    /// Returns the copies that an exclusion or a suspension affects, even without a quorum.
+    pub async fn distrust(&self) -> Result<BTreeMap<WorkloadName, Distrust>, LinkError> {
+        let reply = self.client.clone().distrust(with_timeout(proto::DistrustRequest {})).await?;
+        serde_json::from_slice(&reply.into_inner().workloads).map_err(nonsense)
+    }
+
     /// Requests a certificate. The agent's registered key has signed the request.
     pub async fn certify(&self, request: &LoginRequest) -> Result<Certified, LinkError> {
         let request = serde_json::to_vec(request).map_err(nonsense)?;
@@ -275,7 +281,7 @@ impl Watch {
                     return Err(LinkError::Refused(NEEDS_UPGRADE.to_owned()));
                 }
 
-                self.desired.index = commit.index;
+                (self.desired.index, self.desired.format) = (commit.index, commit.format);
                 self.desired.lease = serde_json::from_slice(&commit.lease).map_err(nonsense)?;
                 self.desired.cluster_kinds =
                     serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
@@ -383,6 +389,7 @@ impl Sent {
             whole: !self.began,
             takes_updates: true,
             protocol: PROTOCOL,
+            format: desired.format,
         })));
 
         self.began = true;

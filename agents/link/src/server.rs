@@ -1,5 +1,6 @@
 //! The daemon's side of the protocol.
 
+mod previous;
 mod workload_query;
 
 use std::collections::BTreeSet;
@@ -24,8 +25,9 @@ use crate::client::Sent;
 use crate::message::{Certified, NOT_NOW};
 use crate::proto::agent_server::{Agent, AgentServer};
 use crate::proto::{
-    AskQuestion, AskReply, CertifyReply, CertifyRequest, RenewReply, RenewRequest, SessionReply,
-    SessionRequest, SubmitReply, SubmitRequest, WatchMessage, WatchRequest, renew_reply,
+    AskQuestion, AskReply, CertifyReply, CertifyRequest, DistrustReply, DistrustRequest,
+    RenewReply, RenewRequest, SessionReply, SessionRequest, SubmitReply, SubmitRequest,
+    WatchMessage, WatchRequest, renew_reply,
 };
 use crate::service::{AgentService, AgentServiceError, RenewalMessage};
 use crate::{MAX_HAVE, MAX_MESSAGE, MAX_TO_AGENT, PROTOCOL};
@@ -131,7 +133,7 @@ impl<D: AgentService> Agent for Agents<D> {
             )));
         }
 
-        let have = request.into_inner().have;
+        let WatchRequest { have, protocol, .. } = request.into_inner();
         if have.len() > MAX_HAVE {
             return Err(Status::invalid_argument(format!(
                 "too many workloads; at most {MAX_HAVE} are allowed"
@@ -145,11 +147,21 @@ impl<D: AgentService> Agent for Agents<D> {
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
-            if let Err(error) = push(&*service, &cluster, have, &sender).await {
+            if let Err(error) = push(&*service, &cluster, have, protocol, &sender).await {
                 let _gone = sender.send(Err(error)).await;
             }
         });
         Ok(Response::new(ReceiverStream::new(receiver)))
+    }
+
+    async fn distrust(
+        &self,
+        request: Request<DistrustRequest>,
+    ) -> Result<Response<DistrustReply>, Status> {
+        let cluster = self.cluster(&request).map_err(|status| *status)?;
+        let workloads = self.service.distrust(&cluster).map_err(status)?;
+        let workloads = serde_json::to_vec(&workloads).map_err(internal)?;
+        Ok(Response::new(DistrustReply { workloads }))
     }
 
     type RenewStream = BoxStream<'static, Result<RenewReply, Status>>;
@@ -254,6 +266,7 @@ async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
+    protocol: u32,
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
@@ -261,6 +274,9 @@ async fn push<D: AgentService>(
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
 
     loop {
+        if protocol < PROTOCOL {
+            desired.workloads.values_mut().for_each(previous::without_distrust);
+        }
         for message in sent.difference(&desired).map_err(internal)? {
             if sender.send(Ok(message)).await.is_err() {
                 return Ok(());
@@ -269,7 +285,7 @@ async fn push<D: AgentService>(
 
         known.extend(sent.known().cloned());
         desired = tokio::select! {
-            next = service.next(cluster, &known, desired.index) => next.map_err(status)?,
+            next = service.next(cluster, &known, &desired) => next.map_err(status)?,
             () = sender.closed() => return Ok(()),
         };
     }

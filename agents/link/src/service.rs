@@ -1,10 +1,10 @@
 //! The interface that a daemon implements for the agents of its site.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 
 use futures::stream::BoxStream;
-use verbund_agent_core::Desired;
+use verbund_agent_core::{Desired, Distrust};
 use verbund_identity::LoginRequest;
 use verbund_lease::{Answer, Renewal};
 use verbund_model::{ClusterName, Outcome, WorkloadName};
@@ -51,15 +51,20 @@ pub trait AgentService: Send + Sync + 'static {
         known: &BTreeSet<WorkloadName>,
     ) -> impl Future<Output = Result<Desired, AgentServiceError>> + Send;
 
-    /// Waits until the desired state of the cluster may differ from that at index `after`, and
-    /// returns it as this daemon has applied it. Copies that have not changed should be the same
-    /// `Arc`.
+    /// Waits until the desired state of the cluster may differ from `after`, and returns it as this
+    /// daemon has applied it. Copies that have not changed should be the same `Arc`.
     fn next(
         &self,
         cluster: &ClusterName,
         known: &BTreeSet<WorkloadName>,
-        after: u64,
+        after: &Desired,
     ) -> impl Future<Output = Result<Desired, AgentServiceError>> + Send;
+
+    /// Returns the copies in the cluster that an exclusion or a suspension affects. Needs no quorum.
+    fn distrust(
+        &self,
+        cluster: &ClusterName,
+    ) -> Result<BTreeMap<WorkloadName, Distrust>, AgentServiceError>;
 
     /// Sends a renewal to all voters at the same time, and returns the messages that arrive. The
     /// caller has checked that the renewal is for this cluster.

@@ -10,7 +10,9 @@ use rustls::pki_types::PrivatePkcs8KeyDer;
 use time::OffsetDateTime;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
-use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, LogLine, LogQuery};
+use verbund_agent_core::{
+    Desired, DesiredCopy, DesiredLease, DesiredRole, Distrust, LogLine, LogQuery,
+};
 use verbund_agent_link::{
     AgentAnswer, AgentService, AgentServiceError, Certified, DialAs, DialTarget, Link, LinkError,
     Membership, OpenSession, QueryError, Question, Questions, Refusal, RenewalMessage,
@@ -108,6 +110,7 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts::default(),
@@ -143,12 +146,22 @@ impl AgentService for Scripted {
         &self,
         _cluster: &ClusterName,
         _known: &BTreeSet<WorkloadName>,
-        after: u64,
+        after: &Desired,
     ) -> Result<Desired, AgentServiceError> {
         let mut changes = self.desired.subscribe();
-        let next = changes.wait_for(|desired| desired.index > after).await;
+        let next = changes.wait_for(|desired| desired.index > after.index).await;
         next.map(|next| next.clone())
             .map_err(|error| AgentServiceError::Unavailable(error.to_string()))
+    }
+
+    fn distrust(
+        &self,
+        _cluster: &ClusterName,
+    ) -> Result<BTreeMap<WorkloadName, Distrust>, AgentServiceError> {
+        let desired = self.desired.borrow();
+        let all =
+            desired.workloads.iter().map(|(name, copy)| (name.clone(), copy.distrust.clone()));
+        Ok(all.filter(|(_, distrust)| !distrust.is_empty()).collect())
     }
 
     async fn renew(

@@ -18,7 +18,7 @@ use crate::reporting::{self, Outbox};
 use crate::state::Shared;
 use crate::uplink::Uplink;
 use crate::watching::{self, AgentError, Recovered};
-use crate::{databases, files, leasing, measuring, starting};
+use crate::{databases, files, leasing, measuring, ports, starting};
 
 /// The dependencies of an agent.
 pub struct Parts<D, U> {
@@ -139,7 +139,9 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
                 std::panic::resume_unwind(panic);
             }
         };
-        let recovered = beside(registered, passing_on_panic).await?;
+        let background =
+            async { tokio::join!(passing_on_panic, watching::poll_distrust(shared, uplink)) };
+        let recovered = beside(registered, background).await?;
 
         // No check may report into the next federation generation.
         task.shutdown().await;
@@ -154,6 +156,7 @@ async fn work<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbox: Arc<Outbox
         measuring::measure(shared.clone(), driver.clone(), outbox.clone()),
         Reconciler::new(shared.clone(), driver.clone(), outbox.clone()).run(),
         databases::sample(shared.clone(), driver.clone(), outbox.clone()),
+        ports::guard(shared.clone(), driver.clone()),
         files::watch(shared, driver, outbox),
     );
 }

@@ -75,6 +75,8 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                     let mark = shared.clock.tick() / NUDGE_INTERVAL;
                     let watched = all.entry(copy.workload.clone()).or_default();
                     let (timeout, major) = (watched.timeout(), watched.major);
+                    let is_due = waits_for_operator(&copy) || lacks_pod(&copy, &shared.seen_database(&copy));
+                    let mark = is_due.then_some(mark);
                     running.push(async move { (tokio::join!(look(driver, &copy, timeout, major), nudge(driver, &copy, mark)).0, copy) });
                 }
             }
@@ -190,10 +192,16 @@ async fn look<D: Driver>(
     Ok((seen, reading.address()))
 }
 
-/// Makes the operator check a database whose role changes. It would check some steps again only
+/// Returns true if the database of a standby should run again. Its operator backs off for up to 16
+/// minutes while a closed namespace rejects the pod.
+fn lacks_pod(copy: &DesiredCopy, seen: &Seen) -> bool {
+    seen.claims.is_some_and(|claims| claims > 0) && copy.cut_off_from().is_none()
+}
+
+/// Makes the operator check a database, if there is a mark. It would check some steps again only
 /// after 10 s.
-async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: u64) {
-    if let Some(wanted) = copy.database.as_ref().filter(|_| waits_for_operator(copy))
+async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: Option<u64>) {
+    if let Some((wanted, mark)) = copy.database.as_ref().zip(mark)
         && let Err(error) = driver.nudge(&copy.workload, &wanted.data, mark).await
     {
         tracing::debug!(workload = %copy.workload, %error, "cannot nudge the operator; the database may change its role later");

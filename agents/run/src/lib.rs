@@ -42,6 +42,7 @@ mod leasing;
 mod measuring;
 mod monitor;
 mod pauses;
+mod ports;
 mod reconciling;
 mod rendering;
 mod reporting;

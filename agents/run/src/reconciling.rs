@@ -26,6 +26,7 @@ use crate::reporting::Outbox;
 use crate::schedule::{Pace, Schedule};
 use crate::sealing::seal;
 use crate::state::{ReconcileTarget, Shared};
+use crate::stored;
 
 const MAX_OBSERVATIONS: usize = 4;
 /// How long the agent waits for a namespace to close before it stops the pods anyway. Until the
@@ -196,7 +197,12 @@ impl<D: Driver> Reconciler<D> {
         let right = self.shared.right();
         // Before the first desired state, only the namespace shows whether the workload is
         // exclusive.
-        let Some(copy) = self.shared.target(name).copy else { return right == Right::None };
+        let ReconcileTarget { copy, is_barred, .. } = self.shared.target(name);
+        let Some(copy) = copy else { return right == Right::None || is_barred };
+        if is_barred || copy.cut_off_from().is_some() || copy.distrust.exposes_files() {
+            return true;
+        }
+
         match copy.role {
             DesiredRole::Active => {
                 let held = Right::Held { generation: copy.generation };
@@ -293,7 +299,7 @@ impl<D: Driver> Reconciler<D> {
         let quiet =
             self.quiet_for(name, has_stopped(observed, target.copy.as_deref(), database.as_ref()));
         let (floor, federation, now) = (target.floor, target.federation, self.shared.clock.wall());
-        let given = Given { right, quiet, floor, federation, now };
+        let given = Given { right, quiet, floor, federation, now, is_barred: target.is_barred };
 
         let context = target.context(&self.shared);
         let images =
@@ -517,7 +523,9 @@ impl<D: Driver> Reconciler<D> {
                 return Ok(Done::Unchanged);
             }
             Act::ReportStored { objects } => {
-                self.outbox.stored(workload, objects.clone());
+                let retained = stored::newly_retained(&*self.driver, target, objects).await;
+                let Some(retained) = retained.map_err(failed)? else { return Ok(Done::Waiting) };
+                self.outbox.stored(workload, objects.clone(), retained);
                 return Ok(Done::Unchanged);
             }
             Act::SealSecret { name, content, same_values } => {

@@ -67,7 +67,8 @@ struct Inner {
 enum AboutData {
     Database(DatabaseReport),
     Copy(DataReport),
-    Stored(Vec<StoredObject>),
+    /// The objects, and the volumes that the storage has kept.
+    Stored(Vec<StoredObject>, Vec<String>),
 }
 
 impl AboutData {
@@ -99,7 +100,7 @@ impl AboutData {
                 Self::Copy(C::Secret { name: other, .. }),
             ) => one == other,
             (Self::Copy(one), Self::Copy(other)) => discriminant(one) == discriminant(other),
-            (Self::Stored(_), Self::Stored(_)) => true,
+            (Self::Stored(..), Self::Stored(..)) => true,
             _ => false,
         }
     }
@@ -199,8 +200,13 @@ impl Outbox {
         self.queue(workload, AboutData::Copy(report));
     }
 
-    pub(crate) fn stored(&self, workload: &WorkloadName, objects: Vec<StoredObject>) {
-        self.queue(workload, AboutData::Stored(objects));
+    pub(crate) fn stored(
+        &self,
+        workload: &WorkloadName,
+        objects: Vec<StoredObject>,
+        retained: Vec<String>,
+    ) {
+        self.queue(workload, AboutData::Stored(objects, retained));
     }
 
     /// Queues a report, unless it was just submitted. It replaces an earlier report of the same
@@ -349,7 +355,7 @@ impl Outbox {
         };
         self.reported(report.clone());
         let mut inner = self.inner();
-        if let Report::Data(workload, stored @ AboutData::Stored(_)) = &report {
+        if let Report::Data(workload, stored @ AboutData::Stored(..)) = &report {
             let same = inner
                 .data
                 .iter_mut()
@@ -389,8 +395,8 @@ impl Report {
             Self::Data(workload, AboutData::Copy(report)) => {
                 Command::ReportData { cluster, workload, report }
             }
-            Self::Data(workload, AboutData::Stored(objects)) => {
-                Command::ReportStored(StoredReport { cluster, workload, objects })
+            Self::Data(workload, AboutData::Stored(objects, retained)) => {
+                Command::ReportStored(StoredReport { cluster, workload, objects, retained })
             }
             Self::Observation { observation, is_update: true } => {
                 let Observation { allocatable, foreign, ready, impairment, .. } = observation;

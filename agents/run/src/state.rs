@@ -6,10 +6,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
+use tokio::sync::futures::Notified;
 use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
 use verbund_agent_core::{
-    Clearing, Cluster, Context, Desired, DesiredCopy, DesiredRole, Membership, Right, Rollout,
-    Scopes,
+    Clearing, Cluster, Context, Desired, DesiredCopy, DesiredRole, Distrust, Membership, Right,
+    Rollout, Scopes,
 };
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
@@ -76,6 +77,8 @@ struct Inner {
     grants: GuardGrants,
     desired: Option<Arc<Desired>>,
     scopes: Arc<Scopes>,
+    /// What the daemon has said about exclusions since the last watch ended. `None` during a watch.
+    distrust: Option<BTreeMap<WorkloadName, Distrust>>,
     dirty: BTreeSet<WorkloadName>,
     floors: BTreeMap<WorkloadName, u64>,
     /// The owners' orders to delete everything that a former copy left here.
@@ -115,6 +118,8 @@ pub(crate) struct ReconcileTarget {
     pub(crate) scopes: Arc<Scopes>,
     pub(crate) floor: u64,
     pub(crate) federation: Option<Membership>,
+    /// As in [`verbund_agent_core::Given`].
+    pub(crate) is_barred: bool,
     order: Option<Clearing>,
 }
 
@@ -192,6 +197,8 @@ impl Shared {
             gone.filter(|name| !update.desired.workloads.contains_key(*name)).cloned().collect();
         inner.dirty.extend(update.changed);
         inner.dirty.extend(gone);
+        let barred = inner.distrust.take().unwrap_or_default();
+        inner.dirty.extend(barred.into_keys());
         let lease = |desired: &Desired| desired.lease.map(|lease| lease.generation);
         if before.as_ref().is_none_or(|before| {
             lease(before) != lease(&update.desired)
@@ -221,6 +228,11 @@ impl Shared {
         self.adopted.notify_waiters();
         self.work.notify_one();
         Ok(())
+    }
+
+    /// Returns a future that ends with the next desired state, even before it is polled.
+    pub(crate) fn next_desired(&self) -> Notified<'_> {
+        self.adopted.notified()
     }
 
     /// Waits until the desired state has a copy that `fits`.
@@ -341,13 +353,33 @@ impl Shared {
         {
             return Right::Held { generation: lease.generation };
         }
+        if self.is_starting(&inner, now) { Right::Starting } else { Right::None }
+    }
+
+    /// Returns true while a new agent still has time to get its first lease.
+    fn is_starting(&self, inner: &Inner, now: Tick) -> bool {
+        let holder = inner.holder.as_ref();
         let grace = u64::try_from(self.config.start_grace.as_millis()).unwrap_or(u64::MAX);
         let grace = holder.and_then(Holder::terms).map_or(grace, |terms| terms.length);
-        let never = holder.and_then(Holder::lease_until).is_none();
-        if never && now < inner.started.saturating_add(grace) {
-            Right::Starting
-        } else {
-            Right::None
+        holder.and_then(Holder::lease_until).is_none() && now < inner.started.saturating_add(grace)
+    }
+
+    /// Notes that the desired state is no longer followed.
+    pub(crate) fn end_watch(&self) {
+        self.inner().distrust.get_or_insert_default();
+    }
+
+    pub(crate) fn is_watching(&self) -> bool {
+        self.inner().distrust.is_none()
+    }
+
+    /// Stores what the daemon says about exclusions, unless a watch has begun meanwhile.
+    pub(crate) fn adopt_distrust(&self, all: BTreeMap<WorkloadName, Distrust>) {
+        let inner = &mut *self.inner();
+        if let Some(known) = inner.distrust.as_mut().filter(|known| **known != all) {
+            inner.dirty.extend(known.keys().chain(all.keys()).cloned());
+            *known = all;
+            self.work.notify_one();
         }
     }
 
@@ -399,7 +431,12 @@ impl Shared {
             .filter(|_| inner.holder.as_ref().is_some_and(is_over))
             .map_or(0, |copy| copy.epoch);
 
+        // Without a desired state, the agent cannot close only the port of a database.
+        let is_blind = inner.desired.is_none() && !self.is_starting(&inner, now);
+        let distrust = inner.distrust.as_ref().and_then(|all| all.get(workload));
+
         ReconcileTarget {
+            is_barred: distrust.is_some_and(|one| one.separates_copies() || is_blind),
             copy,
             desired: inner.desired.clone(),
             scopes: inner.scopes.clone(),
@@ -558,6 +595,7 @@ impl Inner {
             grants: GuardGrants::new(),
             desired: None,
             scopes: Arc::default(),
+            distrust: Some(BTreeMap::new()),
             dirty: BTreeSet::new(),
             floors: BTreeMap::new(),
             orders: BTreeMap::new(),

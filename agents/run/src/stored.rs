@@ -5,12 +5,13 @@ use std::sync::Arc;
 
 use verbund_agent_core::stored::Stock;
 use verbund_agent_core::{
-    Clearing, Driver, Facts, NamespaceState, ObservedCopy, Owner, WorkloadData,
+    Clearing, DesiredCopy, Driver, Facts, NamespaceState, ObservedCopy, Owner, WorkloadData, claims,
 };
 use verbund_model::WorkloadName;
+use verbund_model::resource::{StoredData, StoredObject, StoredReport, Usage};
 
 use crate::answering::Answering;
-use crate::state::Shared;
+use crate::state::{ReconcileTarget, Shared};
 
 /// The data of a workload in this cluster.
 pub(crate) struct Found {
@@ -29,7 +30,7 @@ impl Found {
         let Some(observed) = observe(driver, shared, workload).await? else { return Ok(None) };
         let target = shared.target(workload);
 
-        let claims = match (&observed.namespace, &observed.claims) {
+        let claims: Vec<serde_json::Value> = match (&observed.namespace, &observed.claims) {
             (NamespaceState::Absent | NamespaceState::Ours(_), Some(claims)) => {
                 claims.iter().map(|claim| serde_json::Value::clone(claim)).collect()
             }
@@ -42,7 +43,22 @@ impl Found {
             .filter(|_| !matches!(observed.namespace, NamespaceState::Terminating { .. }));
         let stock =
             copy.and_then(|copy| Stock::of(copy, &observed, target.context(shared).cluster));
-        Ok(WorkloadData::of(workload, &observed, &claims).map(|data| Self { data, stock }))
+        let Some(mut data) = WorkloadData::of(workload, &observed, &claims) else {
+            return Ok(None);
+        };
+
+        // A cluster may have thousands of volumes, so they are read only if data can be deleted.
+        let is_used = |claim: &str| {
+            let usage = stock.as_ref().and_then(|stock| stock.usage(claims::KIND, claim));
+            usage.is_some_and(|usage| usage != Usage::Kept)
+        };
+        let names = claims.iter().filter_map(|claim| claim["metadata"]["name"].as_str());
+        if data.removing.is_some() || !names.into_iter().all(is_used) {
+            let mut volumes = driver.volumes(workload).await.map_err(|error| error.to_string())?;
+            volumes.retain(|volume| volume.is_released || !is_used(&volume.claim));
+            data.mark_retained(&volumes);
+        }
+        Ok(Some(Self { data, stock }))
     }
 
     pub(crate) fn with_usage(self) -> WorkloadData {
@@ -73,6 +89,31 @@ pub(crate) async fn observe<D: Driver>(
         _ => false,
     };
     Ok((!is_foreign).then_some(observed))
+}
+
+/// Returns the volumes that outlive their claims, if a report takes objects out of the log. Returns
+/// `None` while a report that no data is left must wait for the storage.
+pub(crate) async fn newly_retained<D: Driver>(
+    driver: &D,
+    target: &ReconcileTarget,
+    objects: &[StoredObject],
+) -> Result<Option<Vec<String>>, D::Error> {
+    let is_named =
+        target.desired.as_ref().is_some_and(|all| all.format >= StoredReport::RETAINED_FROM);
+    let is_gone = |known: &StoredObject| objects.iter().all(|one| one.id() != known.id());
+    let has_lost = |copy: &&DesiredCopy| copy.stored.iter().flatten().any(is_gone);
+    let Some(copy) = target.copy.as_deref().filter(has_lost).filter(|_| is_named) else {
+        return Ok(Some(Vec::new()));
+    };
+
+    // The cluster may not have released the volume of a deleted claim yet.
+    let has_claim = |claim: &str| objects.iter().any(|one| one.name == claim);
+    let mut left = driver.volumes(&copy.workload).await?;
+    left.retain(|volume| volume.is_released || !has_claim(&volume.claim));
+
+    let is_known = !objects.is_empty() || left.iter().all(|volume| volume.is_retained);
+    let retained = left.into_iter().filter(|volume| volume.is_retained).map(|volume| volume.name);
+    Ok(is_known.then(|| retained.take(StoredData::MAX_OBJECTS).collect()))
 }
 
 /// Begins to delete what the order names, and returns the data that was there.

@@ -1,10 +1,11 @@
 //! The connection to the site's daemons, as an agent uses it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
+use verbund_agent_core::Distrust;
 use verbund_agent_link::{Link, LinkError, RenewalMessage, Sessions, Update, Watch};
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, Outcome, WorkloadName};
@@ -26,6 +27,11 @@ pub trait Uplink: Clone + Send + Sync + 'static {
         cluster: ClusterName,
         have: &BTreeSet<WorkloadName>,
     ) -> impl Future<Output = Result<Self::Watch, LinkError>> + Send;
+
+    /// Returns the copies that an exclusion or a suspension affects (see [`Link::distrust`]).
+    fn distrust(
+        &self,
+    ) -> impl Future<Output = Result<BTreeMap<WorkloadName, Distrust>, LinkError>> + Send;
 
     /// Forwards a renewal (see [`Link::renew`]).
     fn renew(
@@ -58,6 +64,10 @@ impl Uplink for Link {
         have: &BTreeSet<WorkloadName>,
     ) -> Result<Watch, LinkError> {
         Self::watch(self, cluster, have).await
+    }
+
+    async fn distrust(&self) -> Result<BTreeMap<WorkloadName, Distrust>, LinkError> {
+        Self::distrust(self).await
     }
 
     async fn renew(

@@ -15,6 +15,7 @@ use crate::uplink::{Updates as _, Uplink};
 
 const FIRST_DELAY: Duration = Duration::from_millis(100);
 const MAX_DELAY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long a new watch waits for the list of the cluster's workloads. The lease needs the watch.
 const LIST_TIMEOUT: Duration = Duration::from_millis(250);
 
@@ -66,11 +67,13 @@ pub(crate) async fn watch<D: Driver, U: Uplink>(
             }
             // The daemon would ask for a new lease on behalf of an agent that watches.
             () = hangs_without_lease(&shared) => {
+                shared.end_watch();
                 tracing::error!("the work in the cluster hangs; gave up the lease, restart the agent if this lasts");
                 continue;
             }
         };
 
+        shared.end_watch();
         match ended {
             Ended::Superseded(own) => return Err(AgentError::Superseded(own)),
             Ended::Generation(generation) if generation > own => {
@@ -90,6 +93,21 @@ pub(crate) async fn watch<D: Driver, U: Uplink>(
         }
         tokio::time::sleep(wait).await;
         wait = (wait * 2).min(MAX_DELAY);
+    }
+}
+
+/// Asks the daemon about exclusions while there is no watch, which needs a quorum to begin. Never
+/// returns.
+pub(crate) async fn poll_distrust<U: Uplink>(shared: &Shared, uplink: &U) {
+    loop {
+        if !shared.is_watching() {
+            match tokio::time::timeout(MAX_DELAY, uplink.distrust()).await {
+                Ok(Ok(all)) => shared.adopt_distrust(all),
+                Ok(Err(error)) => tracing::debug!(%error, "cannot ask the daemon about exclusions"),
+                Err(_) => tracing::debug!("the daemon does not answer about exclusions"),
+            }
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -62,6 +62,7 @@ async fn prepare_at(cluster: &Simulated, workload: &str, level: Level) {
         images: String::new(),
         mirror: String::new(),
         orphan: false,
+        cut_off: 0,
     };
     cluster.apply(&workload, &base::namespace(&facts)).await.unwrap();
 }

@@ -129,8 +129,11 @@ impl Client {
             .map(from_resource)
             .collect::<Result<_, _>>()?;
         let mut owners = match wanted {
-            WantedExclusion::ExcludeSite { site, .. } => return Ok(vec![site.clone()]),
-            WantedExclusion::ExcludeOrganisation { organisation, .. } => vec![organisation.clone()],
+            WantedExclusion::ExcludeSite { site, .. } | WantedExclusion::SuspendSite { site } => {
+                return Ok(vec![site.clone()]);
+            }
+            WantedExclusion::ExcludeOrganisation { organisation, .. }
+            | WantedExclusion::SuspendOrganisation { organisation } => vec![organisation.clone()],
         };
 
         let all = self.list_stale(Kind::Organisation).await?;

@@ -120,9 +120,14 @@ impl<P: Port> Controller<P> {
             .into_iter()
             .filter(|task| !is_postponed(task, &state, &observations, clock));
         let all = urgent.chain(self.departures.ended(&state, &observations, clock)).chain(due);
-        let tasks: Vec<Task> =
-            all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
+        let mut tasks: Vec<Task> = all.collect();
         drop(state);
+
+        // An excluded site falls silent. Until the log knows why, it would fail over to its data.
+        if tasks.iter().any(|task| matches!(task, Task::Record(_)) && !self.is_refused(task)) {
+            tasks.retain(|task| !task.may_fail_over());
+        }
+        tasks.retain(|task| self.later.get(task).is_none_or(|later| later.at <= now));
 
         let done = join_all(tasks.iter().map(|task| self.carry_out(task, &observations))).await;
         for (task, result) in tasks.into_iter().zip(done) {
@@ -137,6 +142,10 @@ impl<P: Port> Controller<P> {
                 self.later.insert(task, later);
             }
         }
+    }
+
+    fn is_refused(&self, task: &Task) -> bool {
+        self.later.get(task).is_some_and(|later| later.wait == REFUSED_RETRY_DELAY)
     }
 
     /// Returns the workloads to replan, and other tasks that became due with time. The search runs

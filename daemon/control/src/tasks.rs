@@ -48,6 +48,17 @@ pub enum Task {
     Confirm { except: BTreeSet<ClusterName> },
 }
 
+impl Task {
+    /// Returns true if it can start a workload at another site.
+    pub(crate) const fn may_fail_over(&self) -> bool {
+        matches!(
+            self,
+            Self::Ask(VoterFinding::LeaseEnded { .. } | VoterFinding::Unreachable { .. })
+                | Self::Replan(_)
+        )
+    }
+}
+
 /// Returns the due tasks, the most urgent first. Does not include the batches of verdicts, because
 /// other tasks must not delay them. The voters and apply decide about the result of each task. Once
 /// a task was carried out, the new state no longer requires it.

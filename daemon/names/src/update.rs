@@ -52,6 +52,8 @@ pub struct Entry {
     /// Empty while the workload has no active copy. The old addresses then stay, because resolvers
     /// would remember their absence for the zone's negative TTL, which is often an hour.
     pub addresses: BTreeSet<IpAddr>,
+    /// True if the old addresses must go nevertheless, because they lead to an excluded site.
+    pub withdraws: bool,
     pub ttl: u32,
     /// Epoch of the workload.
     pub epoch: u64,

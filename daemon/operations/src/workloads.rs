@@ -34,6 +34,7 @@ pub mod secret;
 pub mod silence;
 pub mod standby;
 pub mod stranded;
+pub mod suspect;
 pub mod ticket;
 pub mod unconfirmed;
 pub mod volumes;

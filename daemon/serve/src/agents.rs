@@ -3,6 +3,7 @@
 mod bundles;
 mod certify;
 pub(crate) mod desired;
+mod distrust;
 mod hosts;
 mod opened;
 #[cfg(test)]
@@ -13,8 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use futures::StreamExt as _;
-use verbund_agent_core::Desired;
+use futures::{StreamExt as _, TryFutureExt as _};
+use verbund_agent_core::{Desired, Distrust};
 use verbund_agent_link::{
     AgentService, AgentServiceError, Certified, Membership, NEEDS_UPGRADE, OpenSession, Refusal,
     RenewalMessage, RenewalMessages, Sessions,
@@ -27,6 +28,7 @@ use verbund_model::resource::{Cluster, MembershipId};
 use verbund_model::{ClusterName, Outcome, SiteName, WorkloadName};
 use verbund_node::{NodeHandle, SubmitError};
 
+use crate::enforced::Excluded;
 use desired::Copies;
 pub use secrets::SecretOpener;
 
@@ -114,13 +116,14 @@ impl SiteAgents {
             return Err(AgentServiceError::Unavailable(NEEDS_UPGRADE.to_owned()));
         }
 
+        // Read the count first, so that no later directive seems to be included.
+        let directives = *self.node.watch_directives().borrow();
+        let excluded = Excluded::at(&self.node);
+
         let mut copies = self.copies.lock().unwrap_or_else(PoisonError::into_inner);
-        Ok(copies.entry(cluster.clone()).or_default().desired(
-            state,
-            &found.value,
-            known,
-            &self.opening,
-        ))
+        let copies = copies.entry(cluster.clone()).or_default();
+        let desired = copies.desired(state, &excluded, &found.value, known, &self.opening);
+        Ok(Desired { directives, ..desired })
     }
 }
 
@@ -175,11 +178,28 @@ impl AgentService for SiteAgents {
         &self,
         cluster: &ClusterName,
         known: &BTreeSet<WorkloadName>,
-        after: u64,
+        after: &Desired,
     ) -> Result<Desired, AgentServiceError> {
         let _waiting = WaitingCall::new(self, cluster);
-        let _ = tokio::time::timeout(MAX_WAIT, self.news(cluster, known, after)).await;
+        let mut directives = self.node.watch_directives();
+        tokio::select! {
+            _ = tokio::time::timeout(MAX_WAIT, self.news(cluster, known, after.index)) => {}
+            Ok(()) = directives.wait_for(|count| *count != after.directives).map_ok(drop) => {}
+        }
         self.desired(&self.node.read_stale().0, cluster, known)
+    }
+
+    fn distrust(
+        &self,
+        cluster: &ClusterName,
+    ) -> Result<BTreeMap<WorkloadName, Distrust>, AgentServiceError> {
+        let (state, excluded) = (self.node.read_stale().0, Excluded::at(&self.node));
+        self.own(&state, cluster)?;
+
+        let all = state.desired(cluster).into_iter().map(|(workload, _)| {
+            (workload.value.name.clone(), distrust::of(&state, &excluded, &workload.value, cluster))
+        });
+        Ok(all.filter(|(_, distrust)| !distrust.is_empty()).collect())
     }
 
     async fn renew(

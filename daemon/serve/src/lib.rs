@@ -26,6 +26,7 @@ mod control;
 mod coordinators;
 mod crypto;
 mod directives;
+mod enforced;
 mod error;
 mod excluded;
 mod http;

@@ -74,6 +74,36 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "der Umzug ist beendet, weil der Standby die letzten Dateien nicht erhalten hat; das Fachverfahren läuft wieder auf dem Cluster {0}",
     ),
     (
+        "the data is suspect, because site {} is excluded: the standby followed it until {}",
+        "the site {0} is excluded, so its data may be forged; the standby followed it until {1}",
+        "der Standort {0} ist ausgeschlossen, seine Daten können also gefälscht sein; der Standby ist ihm bis {1} gefolgt",
+    ),
+    (
+        "the data is suspect, because site {} is excluded: the standby has not confirmed its cut",
+        "the site {0} is excluded, so its data may be forged; the standby has not confirmed yet that it has stopped copying",
+        "der Standort {0} ist ausgeschlossen, seine Daten können also gefälscht sein; der Standby hat noch nicht bestätigt, dass er nichts mehr kopiert",
+    ),
+    (
+        "the data is suspect, because site {} is excluded: no standby has a copy",
+        "the site {0} is excluded, and no standby has a complete copy of its data",
+        "der Standort {0} ist ausgeschlossen, und kein Standby hat eine vollständige Kopie seiner Daten",
+    ),
+    (
+        "the data is suspect, because site {} is suspended: the standby followed it until {}",
+        "the site {0} is suspended, so nothing is copied from there; the standby followed it until {1}",
+        "der Standort {0} ist ausgesetzt, von dort wird also nichts kopiert; der Standby ist ihm bis {1} gefolgt",
+    ),
+    (
+        "the data is suspect, because site {} is suspended: the standby has not confirmed its cut",
+        "the site {0} is suspended, so nothing may be copied from there; the standby has not confirmed yet that it has stopped copying",
+        "der Standort {0} ist ausgesetzt, von dort darf also nichts kopiert werden; der Standby hat noch nicht bestätigt, dass er nichts mehr kopiert",
+    ),
+    (
+        "the data is suspect, because site {} is suspended: no standby has a copy",
+        "the site {0} is suspended, so nothing is copied from there; no standby has a complete copy",
+        "der Standort {0} ist ausgesetzt, von dort wird also nichts kopiert; kein Standby hat eine vollständige Kopie",
+    ),
+    (
         "the workload does not keep a binding rule; see: verbund check --cluster {}",
         "the workload does not keep a binding rule; the report about the cluster names it: verbund check --cluster {0}",
         "das Fachverfahren hält eine verbindliche Regel nicht ein; der Bericht über den Cluster nennt sie: verbund check --cluster {0}",
@@ -186,6 +216,13 @@ pub fn is_exclusion(description: &str) -> bool {
 #[must_use]
 pub fn is_about_missing_rows(reason: &str) -> bool {
     reason.contains(MISSING_ROWS)
+}
+
+/// Returns true if the log describes an incident as one about data from an excluded or suspended
+/// site.
+#[must_use]
+pub fn is_about_suspect_data(reason: &str) -> bool {
+    reason.starts_with("the data is suspect, because ")
 }
 
 /// Returns true if the log describes an incident as one whose standby has no complete copy.

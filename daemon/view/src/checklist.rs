@@ -24,6 +24,7 @@ pub fn title(item: &Item, excluded: &Excluded) -> String {
             t!("checklist-copy", workload = workload.as_str(), cluster = cluster.as_str())
         }
         What::Place { workload, .. } => t!("checklist-place", workload = workload.as_str()),
+        What::SuspectData(workload) => t!("checklist-suspect", workload = workload.as_str()),
         What::Orphan { workload, .. } => t!("checklist-orphan", workload = workload.as_str()),
         What::Key { user, key, .. } => {
             t!("checklist-key", user = user.as_str(), key = key.0.short())
@@ -65,6 +66,7 @@ pub fn hint(item: &Item, excluded: &Excluded) -> String {
             let waiting = waiting.as_ref().map_or_else(|| t!("waiting-turn"), placing::waiting);
             t!("checklist-place-hint", waiting = waiting)
         }
+        What::SuspectData(_) => t!("checklist-suspect-hint"),
         What::Orphan { workload, customers } => {
             let hint = t!("checklist-orphan-hint", workload = workload.as_str());
             if customers.is_empty() {
@@ -103,6 +105,8 @@ pub fn hint(item: &Item, excluded: &Excluded) -> String {
 
 fn extent(duty: Duty) -> String {
     match duty {
+        Duty::Evidence => t!("checklist-evidence-hint"),
+        Duty::Soundness => t!("checklist-soundness-hint"),
         Duty::Credentials => t!("checklist-credentials-hint"),
         Duty::Data => t!("checklist-data-hint"),
     }

@@ -8,7 +8,7 @@ use verbund_identity::Directive;
 use verbund_machine::planner::Protection;
 use verbund_machine::{Impact, Moved, Quorum};
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{Absence, AbsentNode, Recovery, SignedDirective, Waiting};
+use verbund_model::resource::{Absence, AbsentNode, Postgres, Recovery, SignedDirective, Waiting};
 use verbund_model::{OrgName, SiteName, UserId};
 use verbund_operations::members::checklist::{self, Checklist, What};
 use verbund_operations::members::coordinators::CoordinatorNames;
@@ -199,12 +199,40 @@ pub fn impact_facts(impact: &Impact, unchanged: &Unchanged) -> Table {
     row(t!("impact-owner-stays"), list(&mut unchanged.owners.iter().map(owner)));
     row(t!("impact-offerings"), list(&mut impact.offerings.iter().map(ToString::to_string)));
     row(t!("impact-customers"), list(&mut customers(&unchanged.customers).into_iter()));
+    row(t!("impact-undecided"), undecided(impact));
+    row(t!("impact-closed"), closed_databases(impact));
     row(t!("impact-secrets"), list(&mut impact.secrets.iter().cloned()));
     row(t!("impact-exposed"), exposed(&unchanged.customers));
     row(t!("impact-findings"), list(&mut impact.findings.iter().map(ToString::to_string)));
     row(t!("impact-orphaned"), list(&mut impact.orphaned.iter().map(ToString::to_string)));
     row(t!("impact-strays"), list(&mut impact.strays.iter().cloned()));
     table
+}
+
+/// Names the workloads that the planner leaves to their owners. Empty if there are none.
+#[must_use]
+pub fn undecided(impact: &Impact) -> String {
+    let waits = |one: &&Moved| one.active && one.waiting == Some(Waiting::Person);
+    let names: Vec<_> = impact.workloads.iter().filter(waits).map(|one| &one.workload).collect();
+    if names.is_empty() {
+        String::new()
+    } else {
+        t!("impact-undecided-text", workloads = listed(names))
+    }
+}
+
+/// Names the workloads whose databases trust a CA that the excluded sites know. Empty if there are
+/// none.
+#[must_use]
+pub fn closed_databases(impact: &Impact) -> String {
+    let secrets =
+        impact.secrets.iter().filter(|secret| secret.ends_with(Postgres::AUTHORITY_SUFFIX));
+    let names: Vec<_> = secrets.filter_map(|secret| Some(secret.split_once('.')?.0)).collect();
+    if names.is_empty() {
+        String::new()
+    } else {
+        t!("impact-closed-text", workloads = listed(names))
+    }
 }
 
 /// Describes the quorum after an exclusion, and the voters as far as they are known.

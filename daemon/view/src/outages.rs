@@ -192,6 +192,7 @@ fn missing(outage: &Outage, data: Missing) -> String {
     };
 
     match data {
+        _ if outage.has_suspect_data() => t!("outage-missing-suspect"),
         Missing::Nothing => t!("outage-missing-nothing"),
         Missing::Since(since) => between(since),
         Missing::LastSeconds => t!("outage-missing-seconds"),

@@ -216,6 +216,8 @@ fn facts(impact: &Impact, unchanged: &Unchanged) -> Vec<(String, String)> {
     let list = |all: &mut dyn Iterator<Item = String>| all.collect::<Vec<_>>().join(", ");
     vec![
         (t!("report-quorum"), directives::quorum(&impact.quorum, &unchanged.voters)),
+        (t!("impact-undecided"), directives::undecided(impact)),
+        (t!("impact-closed"), directives::closed_databases(impact)),
         (
             t!("report-organisations"),
             list(&mut impact.organisations.iter().map(ToString::to_string)),

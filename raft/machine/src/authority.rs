@@ -217,6 +217,10 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
             let owner = state.last_owner(workload);
             Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
         }
+        C::DeleteData(order) => {
+            let owner = state.last_owner(&order.workload);
+            Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
+        }
         C::DeleteWorkload { name: workload }
         | C::ApplySecret { workload, .. }
         | C::DeleteSecret { workload, .. }

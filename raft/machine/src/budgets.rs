@@ -145,6 +145,7 @@ pub const fn is_urgent(command: &Command) -> bool {
             | C::DeleteWorkload { .. }
             | C::DeleteSecret { .. }
             | C::DiscardFiles { .. }
+            | C::DeleteData(_)
             | C::DeleteCatalogueEntry { .. }
             | C::DeleteEvidence { .. }
             | C::DeleteFinding { .. }

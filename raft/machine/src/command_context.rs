@@ -5,8 +5,7 @@ use std::sync::Arc;
 use verbund_identity::SignatureVerifier;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
-    Federation, KeyOwner, Millis, Node, ObservationUpdate, Site, Standing, StoredReport, Versioned,
-    Workload,
+    Federation, KeyOwner, Millis, Node, ObservationUpdate, Site, Standing, Versioned, Workload,
 };
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Refusal};
@@ -83,6 +82,7 @@ impl CommandContext<'_> {
         self.note_life();
         self.settle_data_copies();
         self.settle_replications();
+        self.settle_suspect_data();
         self.settle_outages();
         self.settle_last_places();
         self.settle_incidents();
@@ -267,9 +267,8 @@ impl CommandContext<'_> {
             C::ReportData { cluster, workload, report } => {
                 self.report_data(cluster, workload, report)
             }
-            C::ReportStored(StoredReport { cluster, workload, objects }) => {
-                self.report_stored(cluster, workload, objects)
-            }
+            C::ReportStored(report) => self.report_stored(report),
+            C::DeleteData(order) => self.record_clearing(order),
             C::ChooseStandby { workload, cluster } => self.choose_standby(workload, cluster),
             C::RelocateWithKeptFiles { workload, to, emergency } => {
                 self.relocate_with_kept_files(workload, to, emergency.as_deref())

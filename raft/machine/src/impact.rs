@@ -1,4 +1,4 @@
-//! Previews an exclusion before anybody signs it. Nothing here changes the state.
+//! Previews an exclusion or a suspension before anybody signs it. Nothing here changes the state.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use verbund_model::resource::{
 use verbund_model::{
     CatalogueName, ClusterName, FindingName, KeyId, NodeId, OrgName, SiteName, UserId, WorkloadName,
 };
-use verbund_planner::{Inventory, Plan, Protection, Request, excluded, plan_batch};
+use verbund_planner::{Plan, Protection, Request, excluded, plan_batch};
 
 use crate::object::{Held, Stored};
 use crate::plans::dry_ticket;
@@ -109,7 +109,7 @@ impl State {
     #[must_use]
     pub fn impact(&self, order: &DirectiveAction, now: Millis) -> Impact {
         let reach = self.reach(order);
-        let after = self.without(&reach);
+        let after = self.without(&reach, Standing::Excluded);
         let named = order.keys();
 
         Impact {
@@ -123,7 +123,7 @@ impl State {
                 .collect(),
             strays: self.strays(order, &reach),
             quorum: self.quorum(&reach, &after),
-            workloads: after.moved(&self.index.inventory, &reach.sites, now),
+            workloads: after.moved(&reach.sites, &Cause::Excluded, now),
             orphaned: self.orphaned(&reach.organisations),
             offerings: self.offerings_of(&reach.organisations).cloned().collect(),
             secrets: self
@@ -142,9 +142,22 @@ impl State {
         }
     }
 
-    /// Returns a copy of this state with the sites excluded and their nodes removed. It is only for
-    /// reading: log index and chain stay the same.
-    fn without(&self, reach: &Distrust) -> Self {
+    /// Returns what would happen to workloads if the members in an order were only suspended.
+    #[must_use]
+    pub fn impact_of_suspension(&self, order: &DirectiveAction, now: Millis) -> Vec<Moved> {
+        let mut reach = self.reach(order);
+        // Unlike an exclusion, a suspension does not reach the organisations below.
+        if let DirectiveAction::ExcludeOrganisation { organisation, .. } = order {
+            reach.sites.retain(|name| {
+                self.site(name).is_some_and(|site| site.value.organisation == *organisation)
+            });
+        }
+        self.without(&reach, Standing::Suspended).moved(&reach.sites, &Cause::Misplaced, now)
+    }
+
+    /// Returns a copy of this state in which the sites have this standing, and no nodes. It is only
+    /// for reading: log index and chain stay the same.
+    fn without(&self, reach: &Distrust, standing: Standing) -> Self {
         fn put<T: Stored>(state: &mut State, key: &T::Key, change: impl FnOnce(&mut T)) {
             let Some(old) = T::table(&state.tables).get(key).cloned() else { return };
             let mut new = old.as_ref().clone();
@@ -156,7 +169,7 @@ impl State {
         }
         let mut after = self.clone();
         for site in &reach.sites {
-            put::<Site>(&mut after, site, |site| site.standing = Standing::Excluded);
+            put::<Site>(&mut after, site, |site| site.standing = standing);
         }
         for node in &reach.nodes {
             put::<Node>(&mut after, node, |node| node.standing = NodeStanding::Removed);
@@ -186,9 +199,9 @@ impl State {
         }
     }
 
-    /// Returns the workloads that would move. `self` is the state with the sites already excluded.
+    /// Returns the workloads that would move. In `self`, the sites already have their new standing.
     /// Plans all workloads, however many, because this does not run in apply.
-    fn moved(&self, before: &Inventory, sites: &BTreeSet<SiteName>, now: Millis) -> Vec<Moved> {
+    fn moved(&self, sites: &BTreeSet<SiteName>, cause: &Cause, now: Millis) -> Vec<Moved> {
         let Ok(change) = dry_ticket() else { return Vec::new() };
         let mut names = excluded(&self.index.inventory, sites);
         names.retain(|name| self.living(name).is_ok());
@@ -196,15 +209,13 @@ impl State {
         let request = |workload: &WorkloadName| {
             let held =
                 closed || self.living(workload).is_ok_and(|workload| self.is_held(workload, now));
-            let (workload, cause, change) = (workload.clone(), Cause::Excluded, change.clone());
+            let (workload, cause, change) = (workload.clone(), cause.clone(), change.clone());
             Request { workload, cause, now, target: None, change, held }
         };
         let requests: Vec<Request> = names.iter().map(request).collect();
         let plans = plan_batch(&self.index.inventory, &requests);
-        plans
-            .iter()
-            .filter_map(|plan| self.moves(before.placement(&plan.placement.workload)?, plan, sites))
-            .collect()
+        let before = |plan: &Plan| self.index.inventory.placement(&plan.placement.workload);
+        plans.iter().filter_map(|plan| self.moves(before(plan)?, plan, sites)).collect()
     }
 
     fn moves(&self, before: &Placement, plan: &Plan, sites: &BTreeSet<SiteName>) -> Option<Moved> {
@@ -233,6 +244,7 @@ impl State {
                 .iter()
                 .filter(|copy| !stays(copy))
                 .map(|copy| copy.cluster.clone())
+                .chain(plan.placement.target.clone())
                 .collect(),
             fits: plan.placement.waiting != Some(Waiting::NotPlaceable)
                 && !plan.report.lacks.contains(&verbund_planner::Lack::Standby),

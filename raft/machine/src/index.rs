@@ -21,6 +21,7 @@ pub(crate) use self::orders::Due;
 use self::orders::Orders;
 use crate::budgets::Usages;
 use crate::command::LastPlaces;
+use crate::format::{RULES, SUSPECT_DATA};
 use crate::neighbours::Claims;
 use crate::object::Object;
 use crate::reader::ShareChanges;
@@ -132,6 +133,12 @@ pub(crate) struct Counts {
 }
 
 impl Index {
+    /// Tells the indexes which log format is switched on.
+    pub(crate) const fn set_format(&mut self, format: u32) {
+        self.has_rules = format >= RULES;
+        self.inventory.set_suspects_data(format >= SUSPECT_DATA);
+    }
+
     /// Adds a resource to the indexes if `present`, otherwise removes it.
     pub(crate) fn enter(&mut self, object: &Object, present: bool) {
         if present {

@@ -58,6 +58,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ReportDatabase { .. }
         | C::ReportData { .. }
         | C::ReportStored(_)
+        | C::DeleteData(_)
         | C::UploadBundle(_)
         | C::ReportVulnerability { .. }
         | C::ReportRules(_)

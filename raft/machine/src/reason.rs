@@ -117,6 +117,12 @@ pub(crate) enum IncidentReason {
     MoveEnded {
         cluster: ClusterName,
     },
+    /// The workload's data comes from an excluded or suspended site.
+    Suspect {
+        site: SiteName,
+        is_excluded: bool,
+        followed: Followed,
+    },
     /// The site's scanner has found a new critical vulnerability in an image.
     Vulnerable {
         cluster: ClusterName,
@@ -139,6 +145,16 @@ pub(crate) enum IncidentReason {
         /// In that person's words.
         report: String,
     },
+}
+
+/// How long a standby has copied from a suspect site.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Followed {
+    Until(Millis),
+    /// The standby's agent has not reported the end yet.
+    Unconfirmed,
+    Never,
 }
 
 impl fmt::Display for Purpose {
@@ -231,6 +247,17 @@ impl fmt::Display for IncidentReason {
                 f,
                 "the move has ended, because the standby did not get the last files; the workload runs at cluster {cluster} again"
             ),
+            Self::Suspect { site, is_excluded, followed } => {
+                let standing = if *is_excluded { "excluded" } else { "suspended" };
+                write!(f, "the data is suspect, because site {site} is {standing}: ")?;
+                match followed {
+                    Followed::Until(time) => {
+                        write!(f, "the standby followed it until {}", rfc3339(*time))
+                    }
+                    Followed::Unconfirmed => f.write_str("the standby has not confirmed its cut"),
+                    Followed::Never => f.write_str("no standby has a copy"),
+                }
+            }
             Self::Vulnerable { cluster } => write!(
                 f,
                 "an image has a new critical vulnerability; see: verbund check --cluster {cluster}"

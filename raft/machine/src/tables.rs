@@ -8,9 +8,10 @@ use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
-use crate::command::{AwayPeriod, BeforeChange, LastPlaces, Part, QuietUntil, Upload};
+use crate::command::{
+    AwayPeriod, BeforeChange, CutOff, LastPlaces, Part, QuietUntil, RecordedClearing, Upload,
+};
 use crate::coordinators::{Loss, Proof};
-use crate::format::RULES;
 use crate::index::Index;
 use crate::log::{LogId, Membership};
 use crate::neighbours::Established;
@@ -199,6 +200,8 @@ verbund_model::kinds!(tables! {
     quiet_agents: QuietUntil,
     uploads: Upload,
     parts: Part,
+    cut_offs: CutOff,
+    clearings: RecordedClearing,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -217,8 +220,8 @@ fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
 impl Tables {
     /// Builds the indexes from the tables.
     pub(crate) fn index(&self) -> Index {
-        let has_rules = self.single.get(&()).is_some_and(|single| single.format >= RULES);
-        let mut index = Index { has_rules, ..Index::default() };
+        let mut index = Index::default();
+        index.set_format(self.single.get(&()).map_or(0, |single| single.format));
         for (name, held) in self.organisations.iter() {
             index.usages.note_parent(name, held.value.parent.as_ref());
         }

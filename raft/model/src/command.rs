@@ -13,7 +13,7 @@ use crate::id::{
 };
 use crate::key::PublicKey;
 use crate::resource::{
-    Action, Address, AdmissionRequest, AuthorityStep, BundlePart, ClusterSpec, Consent,
+    Action, Address, AdmissionRequest, AuthorityStep, BundlePart, Clearing, ClusterSpec, Consent,
     CoordinatorSet, CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence,
     ExceptionSubject, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation,
     ObservationUpdate, OrgRole, Proofs, Recipient, ReportedFinding, RulesReport, Sealed,
@@ -31,8 +31,7 @@ pub enum Command {
     /// Any author except an invitation opens the session that the statement names.
     OpenSession {},
 
-    /// A coordinator proposes an action on which m coordinators must agree. The proposal counts as
-    /// the first approval.
+    /// A coordinator proposes an action on which m coordinators must agree, and approves it first.
     Propose {
         /// The proposed action.
         action: Action,
@@ -574,8 +573,7 @@ pub enum Command {
         epoch: u64,
     },
 
-    /// A coordinator shows that its key is still in use. This is necessary only after a year
-    /// without any other change or approval.
+    /// A coordinator shows that its key is in use, after a year without any change or approval.
     ProveCoordinator {},
     /// A node removes a coordinator's key from the set of coordinators, because it lapsed long ago.
     RetireCoordinator {
@@ -797,4 +795,6 @@ pub enum Command {
     },
     /// A Softwarebetreiber uploads a part of the sealed manifests of its workload.
     UploadBundle(BundlePart),
+    /// A Softwarebetreiber records its order to delete data, before it sends the order to the site.
+    DeleteData(Clearing),
 }

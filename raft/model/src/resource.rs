@@ -12,6 +12,7 @@ mod away;
 mod bundle;
 mod catalogue;
 mod change;
+mod clearing;
 mod cluster;
 mod coordinator;
 mod crypto;
@@ -59,6 +60,7 @@ pub use away::NodeAbsence;
 pub use bundle::{Bundle, BundlePart};
 pub use catalogue::{CatalogueEntry, Policy};
 pub use change::{ChangeKind, ChangeTicket, Coverage};
+pub use clearing::Clearing;
 pub use cluster::{
     Cluster, ClusterSpec, ClusterStanding, Evidence, EvidenceSubject, Lease, LicenceVeto,
     Observation, Presence,

@@ -431,6 +431,10 @@ impl DirectiveStore {
         self.directives().distrust.keys.contains(key)
     }
 
+    pub(crate) fn distrusted_sites(&self) -> BTreeSet<SiteName> {
+        self.directives().distrust.sites.clone()
+    }
+
     /// Returns true if a directive distrusts this node or its site.
     pub(crate) fn distrusts_node(&self, node: NodeId, site: &SiteName) -> bool {
         let directives = self.directives();

@@ -4,6 +4,7 @@
 mod fits;
 mod hosting;
 mod moves;
+mod suspect;
 
 use verbund_model::resource::{Millis, Placement};
 use verbund_model::{ClusterName, SiteName, WorkloadName};
@@ -62,6 +63,8 @@ pub enum Violation {
         "the database at {0} may lack acknowledged rows, and nobody has accepted their loss (I17)"
     )]
     LacksData(ClusterName),
+    #[error("the copy at {0} would start on suspect data without its owner (I7)")]
+    SuspectData(ClusterName),
 }
 
 /// Checks that `placement` may replace the one in `inventory`. Unchanged copies must satisfy only

@@ -65,6 +65,8 @@ pub struct Inventory {
     pub(crate) reserved: OrdMap<ClusterName, Sum>,
     pub(crate) residents: OrdMap<ClusterName, OrdSet<WorkloadName>>,
     unsettled: OrdSet<WorkloadName>,
+    /// False in log formats that treat data from every site alike.
+    pub(crate) suspects_data: bool,
 }
 
 /// The secrets of a workload.
@@ -228,6 +230,11 @@ impl Inventory {
 
     pub fn set_minimum(&mut self, minimum: BTreeSet<EvidenceKind>) {
         self.minimum = minimum;
+    }
+
+    /// Sets whether data from an excluded or suspended site is suspect.
+    pub const fn set_suspects_data(&mut self, suspects_data: bool) {
+        self.suspects_data = suspects_data;
     }
 
     /// Returns true if the workload or the federation demands this evidence.

@@ -41,6 +41,7 @@ mod report;
 mod rule;
 mod score;
 mod sum;
+mod suspect;
 mod view;
 mod why;
 mod workspace;

@@ -6,6 +6,7 @@ mod exclusive;
 mod files;
 mod parallel;
 mod standby;
+mod suspect;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -99,6 +99,11 @@ pub enum Refused {
         /// Name of the cluster.
         cluster: ClusterName,
     },
+    /// The workload's data comes from an excluded or suspended site, so only a failover moves it.
+    SuspectData {
+        /// Name of the cluster at that site.
+        cluster: ClusterName,
+    },
 }
 
 /// A copy that a workload lacks after planning.

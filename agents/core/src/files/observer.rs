@@ -13,6 +13,8 @@ use crate::desired::{DesiredCopy, DesiredRole};
 pub struct Observer {
     /// The time since which a volume has had no status.
     silent_since: Option<Millis>,
+    /// The time until which the copy was complete at the last measurement.
+    complete_until: Option<Millis>,
 }
 
 impl Observer {
@@ -36,6 +38,21 @@ impl Observer {
         let all: Option<Vec<Status>> = log.volumes.keys().map(of).collect();
         self.silent_since = all.is_none().then(|| self.silent_since.unwrap_or(now));
 
+        // The log has only the time at which the copy became current. Its owner needs the last one.
+        if copy.cut_off_from().is_some() {
+            let complete_until =
+                known.complete_until.map(|at| self.complete_until.unwrap_or(at).max(at));
+            let Files { trouble, kept, .. } = known;
+            let report = FilesReport {
+                round: log.round,
+                complete_until,
+                trouble,
+                kept,
+                ..Default::default()
+            };
+            return is_last_news(log, known, &report).then_some(report);
+        }
+
         let Some(all) = all else {
             // A pod is missing for a moment whenever its task changes.
             let is_late =
@@ -56,6 +73,7 @@ impl Observer {
         // A stopped application writes nothing, so the copy does not age during a move.
         let last_write = log.handover_of(HandoverKind::Planned).map_or(now, |one| one.began);
         let report = measure(log, &all, last_write.saturating_sub(rpo));
+        self.complete_until = report.complete_until;
         let has_discarded = known.discard.is_some_and(|order| order.index == report.discarded);
         let is_news = has_discarded
             || report.kept != known.kept
@@ -92,6 +110,12 @@ fn measure(log: &DataCopy, all: &[Status], oldest: Millis) -> FilesReport {
         kept: all.iter().fold(0, |sum, status| sum.saturating_add(status.kept)),
         discarded: all.iter().map(|status| status.discarded).min().unwrap_or(0),
     }
+}
+
+/// Returns true if the log lacks the last state of a copy that is cut off from its source.
+fn is_last_news(log: &DataCopy, known: Files, report: &FilesReport) -> bool {
+    let is_asked = log.handover_of(HandoverKind::Failover).is_some_and(|one| one.is_done.is_none());
+    is_asked || report.complete_until != known.complete_until
 }
 
 /// The log records when a copy enters or leaves its `rpo`, and the answer to a handover.

@@ -50,7 +50,9 @@ impl Database<'_> {
         if let Some(standby) = &standby {
             set(body, &["spec", "postgresql", "parameters", STANDBY], standby.as_str());
         }
-        let standby = standby.filter(|_| log.state.is_synchronous());
+        // Without a quorum, the log cannot give up an excluded standby. That one never takes over.
+        let standby = standby
+            .filter(|_| log.state.is_synchronous() && !self.copy.distrust.has_excluded_standby);
         if standby.is_some() {
             set(body, &["spec", "postgresql", "parameters", ROUND], log.round.to_string());
         }

@@ -107,6 +107,9 @@ impl Work<'_> {
                     Some(Verdict::Keep(reason)) => progress.fail(reason),
                     Some(Verdict::Replace) | None => {}
                 }
+                if let Some(reason) = postgres::awaited_credentials(copy) {
+                    progress.wait(reason);
+                }
                 let is_closed = facts.is_none_or(|facts| facts.fenced);
                 let awaited = context
                     .database

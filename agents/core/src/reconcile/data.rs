@@ -67,7 +67,8 @@ impl Work<'_> {
         let (wanted, log) = with_log(copy)?;
         let here = context.cluster.name;
         let is_source = copy.role != DesiredRole::Standby && log.epoch == copy.epoch;
-        if !is_source && copy.role != DesiredRole::Standby {
+        // The log takes nothing from a suspect source.
+        if (!is_source && copy.role != DesiredRole::Standby) || copy.distrust.source.is_some() {
             return None;
         }
 
@@ -276,7 +277,8 @@ fn copiers<'a>(
         _ => log.epoch == copy.epoch,
     };
     let is_of_source = log.secrets.get(Data::FILES_KEY).is_some_and(|key| key.from == log.source);
-    let key = Copied::find(wanted, Data::FILES_KEY).filter(|_| has_part && is_of_source);
+    let key = Copied::find(wanted, Data::FILES_KEY)
+        .filter(|_| has_part && is_of_source && !copy.distrust.exposes_files());
     let Some(key_stamp) = key.map(|key| key.stamp) else {
         return (
             Vec::new(),

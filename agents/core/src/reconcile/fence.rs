@@ -150,7 +150,19 @@ impl Work<'_> {
         observed: &ObservedCopy,
         why: &Why,
     ) {
-        if !is_fenced(facts, observed) {
+        self.fence_all_within(facts, copy, observed, why, facts.stop_budget);
+    }
+
+    /// Closes a namespace for all pods, which get `grace` milliseconds to stop.
+    pub(super) fn fence_all_within(
+        &mut self,
+        facts: &Facts,
+        copy: Option<(&DesiredCopy, &Context<'_>)>,
+        observed: &ObservedCopy,
+        why: &Why,
+        grace: u32,
+    ) {
+        if !is_fenced(facts, observed) || facts.standby {
             let fenced = Facts { fenced: true, standby: false, ..facts.clone() };
             let objects = vec![
                 Arc::new(base::namespace(&fenced)),
@@ -162,7 +174,7 @@ impl Work<'_> {
             self.cut(copy, observed, context, why);
         }
         if observed.pods.iter().any(|pod| !pod.ended && !pod.terminating) {
-            self.push(Act::DeletePods { grace: facts.stop_budget }, why.clone());
+            self.push(Act::DeletePods { grace }, why.clone());
         }
     }
 

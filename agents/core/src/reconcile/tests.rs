@@ -28,13 +28,14 @@ use crate::samples::{
 use crate::{names, pods};
 
 const HELD: Given = Given {
+    is_barred: false,
     right: Right::Held { generation: 7 },
     quiet: SETTLE,
     floor: 0,
     federation: None,
     now: 0,
 };
-const LOST: Given = Given { right: Right::None, quiet: SETTLE, floor: 0, federation: None, now: 0 };
+const LOST: Given = Given { right: Right::None, ..HELD };
 
 fn bodies() -> Vec<serde_json::Value> {
     vec![deployment(), service(), config_map()]

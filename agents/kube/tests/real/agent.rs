@@ -111,6 +111,7 @@ impl Agent {
         let context = Context { mirror: Some(&mirror), order, ..context };
 
         let given = Given {
+            is_barred: false,
             now: 0,
             right: Right::Held { generation: GENERATION },
             quiet,
@@ -247,6 +248,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts {

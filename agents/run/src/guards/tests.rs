@@ -40,6 +40,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts::default(),

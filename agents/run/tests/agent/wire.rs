@@ -1,6 +1,6 @@
 //! The agent over real sockets: its certificate, questions of its daemon, and answers to guards.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use verbund_agent::{
     Agent, AgentConfig, AnchorStore, Connection, ConnectionError, Enrolment, Parts, SessionStore,
     SystemClock, answer_questions, serve_guards,
 };
-use verbund_agent_core::{Clearing, Desired, LogQuery, ProofQuery};
+use verbund_agent_core::{Clearing, Desired, Distrust, LogQuery, ProofQuery};
 use verbund_agent_link::{
     AgentAnswer, AgentService, AgentServiceError, Certified, Question, Questions, RenewalMessages,
     Sessions, serve,
@@ -76,8 +76,15 @@ impl AgentService for CertifyingDaemon {
         &self,
         _: &ClusterName,
         _: &BTreeSet<WorkloadName>,
-        _: u64,
+        _: &Desired,
     ) -> Result<Desired, AgentServiceError> {
+        not_now()
+    }
+
+    fn distrust(
+        &self,
+        _: &ClusterName,
+    ) -> Result<BTreeMap<WorkloadName, Distrust>, AgentServiceError> {
         not_now()
     }
 

@@ -83,6 +83,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts::default(),

@@ -72,6 +72,16 @@ pub enum WantedExclusion {
         /// Whether the exclusion applies even if it costs the federation its quorum.
         accept_quorum_loss: bool,
     },
+    /// Like `excludeSite`, but `impact.workloads` of the answer is about a suspension.
+    SuspendSite {
+        /// Name of the site.
+        site: SiteName,
+    },
+    /// Like `excludeOrganisation`, but `impact.workloads` of the answer is about a suspension.
+    SuspendOrganisation {
+        /// Name of the organisation.
+        organisation: OrgName,
+    },
 }
 
 /// A new directive without signatures, and its consequences.

@@ -186,7 +186,26 @@ fn exclusion(
     after: Option<(u64, Hash)>,
     now: Millis,
 ) -> Result<Drawn<Impact>, Refusal> {
+    let suspension = |wanted: WantedExclusion| {
+        let mut drawn = exclusion(state, &wanted, after, now)?;
+        drawn.impact.workloads = state.impact_of_suspension(&drawn.directive.order, now);
+        Ok(drawn)
+    };
+    let (reason, accept_quorum_loss) = ("suspension".to_owned(), false);
+
     let (order, refusal, accept_quorum_loss) = match wanted {
+        WantedExclusion::SuspendSite { site } => {
+            let site = site.clone();
+            return suspension(WantedExclusion::ExcludeSite { site, reason, accept_quorum_loss });
+        }
+        WantedExclusion::SuspendOrganisation { organisation } => {
+            let organisation = organisation.clone();
+            return suspension(WantedExclusion::ExcludeOrganisation {
+                organisation,
+                reason,
+                accept_quorum_loss,
+            });
+        }
         WantedExclusion::ExcludeSite { site, reason, accept_quorum_loss } => {
             let refusal = if state.is_excluded_site(site) {
                 Refusal::Conflict { what: phrase::excluded_already(resource(Kind::Site, site)) }

@@ -581,6 +581,7 @@ fn commands() -> Vec<Command> {
             report: data_reports().remove(0),
         },
         Command::ReportStored(StoredReport {
+            retained: vec!["pv-1".to_owned()],
             cluster: name("c"),
             workload: name("w"),
             objects: stored_data().objects,
@@ -602,6 +603,11 @@ fn commands() -> Vec<Command> {
         },
         Command::ReportVulnerability { cluster: name("c"), workload: name("w") },
         Command::ReportRules(RulesReport { cluster: name("c"), workload: name("w"), kept: false }),
+        Command::DeleteData(verbund_model::resource::Clearing::of_everything(
+            name("w"),
+            name("c"),
+            1,
+        )),
         Command::DiscardFiles { workload: name("w"), cluster: name("c"), what: Discarded::Copy },
         Command::ReportDatabase {
             cluster: name("c"),

@@ -41,7 +41,7 @@ struct Tracked {
 
 impl Tracked {
     fn is_between_copies(&self) -> bool {
-        self.entry.as_ref().is_some_and(|entry| entry.addresses.is_empty())
+        self.entry.as_ref().is_some_and(|entry| entry.addresses.is_empty() && !entry.withdraws)
     }
 
     fn is_due(&self, now: Instant) -> bool {

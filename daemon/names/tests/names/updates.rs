@@ -23,7 +23,7 @@ fn stamp(epoch: u64) -> Stamp {
 }
 
 fn entry(epoch: u64, at: &[&str]) -> Entry {
-    Entry { addresses: addresses(at), ttl: 2, epoch, changed: epoch * 10 }
+    Entry { addresses: addresses(at), withdraws: false, ttl: 2, epoch, changed: epoch * 10 }
 }
 
 /// A daemon that publishes one name. Its clock moves only between rounds, and then far enough for

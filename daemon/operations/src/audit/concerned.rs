@@ -305,7 +305,7 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                 C::ApplyEvidence { evidence } if evidence.kind.is_measured()
             ) || matches!(
                 command.as_ref(),
-                C::ReportStored(StoredReport { objects, .. }) if !objects.is_empty()
+                C::ReportStored(StoredReport { objects, retained, .. }) if !objects.is_empty() && retained.is_empty()
             ) || matches!(
                 command.as_ref(),
                 C::OpenSession {}

@@ -5,7 +5,7 @@ use verbund_audit::Said;
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Action, DataReport, DatabaseReport, Discarded, FileTrouble, KeyOwner, Measurement,
+    Action, Clearing, DataReport, DatabaseReport, Discarded, FileTrouble, KeyOwner, Measurement,
     ObservationUpdate, RulesReport, SignedDirective, StoredReport, VoterFinding,
 };
 use verbund_model::view::Kind;
@@ -181,6 +181,7 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-choose-standby", workload = workload.to_string(), cluster = cluster.to_string())
         }
         C::DiscardFiles { workload, cluster, what } => discard_told(cluster, workload, *what),
+        C::DeleteData(order) => clearing_told(order),
         C::ReportVulnerability { cluster, workload } => {
             t!(
                 "did-report-vulnerability",
@@ -317,14 +318,7 @@ fn command_told(state: &State, command: &Command) -> String {
         }
         C::ReportDatabase { cluster, workload, report } => database_told(cluster, workload, report),
         C::ReportData { cluster, workload, report } => data_told(cluster, workload, report),
-        C::ReportStored(StoredReport { cluster, workload, objects }) => {
-            let (workload, cluster) = (workload.to_string(), cluster.to_string());
-            if objects.is_empty() {
-                t!("did-report-stored-none", workload = workload, cluster = cluster)
-            } else {
-                t!("did-report-stored", workload = workload, cluster = cluster)
-            }
-        }
+        C::ReportStored(report) => stored_told(report),
         C::ProveCoordinator {} => t!("did-prove"),
         C::RetireCoordinator { key } => t!("did-retire-coordinator", key = key.0.short()),
         C::AppointCoordinators { signatures, .. } => {
@@ -422,10 +416,34 @@ fn data_told(cluster: &ClusterName, workload: &WorkloadName, report: &DataReport
         DataReport::Secret { name, .. } => {
             t!("did-copy-secret", workload = workload, cluster = cluster, secret = name.as_str())
         }
+        DataReport::CutOff { at } => {
+            t!("did-cut-off", workload = workload, cluster = cluster, time = local(*at))
+        }
         DataReport::SecretTooLarge { name, .. } => {
             t!("did-drop-secret", workload = workload, cluster = cluster, secret = name.as_str())
         }
     }
+}
+
+fn stored_told(report: &StoredReport) -> String {
+    let (workload, cluster) = (report.workload.as_str(), report.cluster.as_str());
+    if !report.retained.is_empty() {
+        let volumes = listed(&report.retained);
+        t!("did-report-retained", workload = workload, cluster = cluster, volumes = volumes)
+    } else if report.objects.is_empty() {
+        t!("did-report-stored-none", workload = workload, cluster = cluster)
+    } else {
+        t!("did-report-stored", workload = workload, cluster = cluster)
+    }
+}
+
+fn clearing_told(order: &Clearing) -> String {
+    let (workload, cluster) = (order.workload.as_str(), order.cluster.as_str());
+    if order.objects.is_empty() {
+        return t!("did-delete-data", workload = workload, cluster = cluster);
+    }
+    let objects = listed(&order.objects);
+    t!("did-delete-objects", workload = workload, cluster = cluster, objects = objects)
 }
 
 fn discard_told(cluster: &ClusterName, workload: &WorkloadName, what: Discarded) -> String {

@@ -144,7 +144,7 @@ fn rpo_result(outage: &Outage) -> GoalResult {
     let result = |missing: Missing, rpo: u32| match (missing, Millis::from(rpo) * 1_000) {
         (Missing::Since(since), rpo) if window(outage, since).shortest > rpo => GoalResult::Missed,
         // Another failover can lose more.
-        _ if outage.ended.is_none() => GoalResult::Unknown,
+        _ if outage.ended.is_none() || outage.has_suspect_data() => GoalResult::Unknown,
         (Missing::Nothing, _) => GoalResult::Met,
         (Missing::Since(since), rpo) if window(outage, since).longest <= rpo => GoalResult::Met,
         _ => GoalResult::Unknown,

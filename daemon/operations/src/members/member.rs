@@ -18,6 +18,16 @@ impl Member {
         }
     }
 
+    /// Returns the question what the member's suspension would do.
+    pub(super) fn suspension(self) -> WantedExclusion {
+        match self {
+            Self::Organisation(organisation) => {
+                WantedExclusion::SuspendOrganisation { organisation }
+            }
+            Self::Site(site) => WantedExclusion::SuspendSite { site },
+        }
+    }
+
     /// Returns the request from which a site drafts the member's exclusion.
     pub(super) fn exclusion(self, reason: String, accept_quorum_loss: bool) -> WantedExclusion {
         match self {

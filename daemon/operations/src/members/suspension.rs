@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
-use verbund_machine::Moved;
+use verbund_machine::{Moved, SUSPECT_DATA};
 use verbund_model::resource::{Millis, Organisation, Site, Standing, Suspension};
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, SiteName, SuspensionName, WrittenResource};
@@ -18,18 +18,26 @@ use crate::changes::change;
 /// What a suspension would do.
 #[derive(Default)]
 pub struct Preview {
-    /// The workloads that would move away, by name.
+    /// The workloads with a copy there, by name.
     pub moved: Vec<Moved>,
     /// Why the effect on some members is unknown. If there is no such member, the log rejects the
     /// suspension itself.
     pub unknown: Vec<Failure>,
 }
 
-/// Predicts a suspension from the exclusions of the same members, whose impact sites can compute.
+/// Asks a site's planner what the suspension of each member would do.
 pub async fn preview(client: &Client, members: &BTreeSet<Member>) -> Preview {
+    // SKEW(0.5): its daemons plan only exclusions, which come close.
+    let is_planned = client.has_format(SUSPECT_DATA).await.unwrap_or(true);
+
     let mut preview = Preview::default();
-    for member in members {
-        match client.draw_up(&member.clone().exclusion(t!("suspend-reason"), true)).await {
+    for member in members.iter().cloned() {
+        let wanted = if is_planned {
+            member.suspension()
+        } else {
+            member.exclusion(t!("suspend-reason"), true)
+        };
+        match client.draw_up(&wanted).await {
             Ok(drawn) => preview.moved.extend(drawn.impact.workloads),
             Err(failure) => preview.unknown.push(failure),
         }

@@ -180,10 +180,10 @@ pub async fn submit(
 
 /// Follows [`submit`]. If the loss of a workload's data was accepted, waits until it has stopped, and
 /// deletes the data. Returns the clusters that had some.
-pub async fn erase(client: &Client, preview: &Preview) -> Result<Vec<ClusterName>, Failure> {
+pub async fn erase(client: &Client, preview: &Preview) -> Result<erasing::Cleared, Failure> {
     match &preview.erased {
         Some(workload) => erasing::after_deletion(client, workload).await,
-        None => Ok(Vec::new()),
+        None => Ok(erasing::Cleared::new()),
     }
 }
 

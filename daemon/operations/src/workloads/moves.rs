@@ -31,6 +31,7 @@ use crate::workloads::classes::{self, MissingClass};
 use crate::workloads::database::Successor;
 use crate::workloads::files::FileLoss;
 use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::suspect::Suspicion;
 use crate::workloads::volumes::{self, MissingVolumes, Moving, Unchecked};
 
 const KINDS: [Move; 4] = [Move::Relocate, Move::Failback, Move::Failover, Move::Drill];
@@ -95,6 +96,8 @@ pub enum Effect {
 pub enum Risk {
     /// A failover leaves copies on these clusters, which are not lost and may still accept writes.
     CopyMayRun(Vec<ClusterName>),
+    /// The workload continues on data from an excluded or suspended site.
+    SuspectData(Suspicion),
     /// The workload continues on a database that may lack rows.
     MissingRows(Successor),
     MissingFiles(FileLoss),
@@ -132,9 +135,10 @@ pub enum Risk {
 impl action::Risk for Risk {
     fn loss(&self) -> Option<Loss> {
         match self {
-            Self::CopyMayRun(_) | Self::MissingRows(_) | Self::MissingSecrets { .. } => {
-                Some(Loss::DataLoss)
-            }
+            Self::CopyMayRun(_)
+            | Self::SuspectData(_)
+            | Self::MissingRows(_)
+            | Self::MissingSecrets { .. } => Some(Loss::DataLoss),
             Self::MissingFiles(loss) => loss.loss(),
             Self::MissingVolumes(_) => Some(Loss::EmptyVolumes),
             Self::NoStandby(_) => Some(Loss::NoStandby),
@@ -154,6 +158,7 @@ impl action::Risk for Risk {
     fn text(&self) -> String {
         match self {
             Self::CopyMayRun(clusters) => t!("failover-may-run", clusters = listed(clusters)),
+            Self::SuspectData(suspicion) => suspicion.text(),
             Self::MissingRows(successor) => successor.text(),
             Self::MissingFiles(loss) => loss.text(),
             Self::MissingSecrets { cluster, secrets } => {
@@ -287,11 +292,13 @@ impl Preview {
             let is_left = |cluster: &&ClusterName| request.to.as_ref() != Some(cluster);
             let left: Vec<ClusterName> = facts.running.iter().filter(is_left).cloned().collect();
             risks.extend((!left.is_empty()).then_some(Risk::CopyMayRun(left)));
+            risks.extend(facts.suspicion.clone().map(Risk::SuspectData));
 
             match facts.successor(&request) {
                 Some(successor) if successor.loses_rows() => {
                     risks.push(Risk::MissingRows(successor))
                 }
+                _ if facts.suspicion.is_some() => {}
                 Some(successor) => effects.push(Effect::AllRows(successor)),
                 None if facts.volumes.missing.is_none() && !workload.spec.copies_files() => {
                     effects.push(Effect::Rpo(workload.spec.rpo))

@@ -103,10 +103,18 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
         None => assessment.no_standby(active.len(), details),
     }
     assessment.classes(copies, details);
-    if workload.has_database() {
-        assessment.database(facts.replications.get(&workload.name).map(AsRef::as_ref));
+
+    let rows = facts.replications.get(&workload.name).map(AsRef::as_ref);
+    let files = facts.data_copies.get(&workload.name).map(AsRef::as_ref);
+    if let Some(site) = facts.suspects.source(rows, files).cloned() {
+        let text = move || t!("standby-data-suspect", site = site.as_str());
+        assessment.add(Subject::Data, State::DataLoss, text);
+    } else {
+        if workload.has_database() {
+            assessment.database(rows);
+        }
+        assessment.copies(standby, details);
     }
-    assessment.copies(standby, details);
     details.inspect(|details| assessment.volumes(details));
 
     if let Some(standby) = standby {

@@ -131,6 +131,9 @@ pub fn awaits(incident: &Resource) -> Option<String> {
         format!("verbund failover {}", incident.spec["workload"].as_str().unwrap_or_default());
     // The reason of such an incident already says which rows are missing.
     let reason = incident.spec["reason"].as_str().unwrap_or_default();
+    if verbund_texts::is_about_suspect_data(reason) {
+        return Some(t!("incident-awaits-suspect", command = command));
+    }
     if verbund_texts::is_about_missing_rows(reason) {
         let is_empty = verbund_texts::is_about_missing_copy(reason);
         let more = if is_empty { " --accept empty-volumes" } else { "" };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use verbund_agent_core::pod_security::Level;
 use verbund_agent_core::{
     Desired, DesiredCopy, DesiredData, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret,
-    Measuring, Release, SealedCopy,
+    Distrust, Measuring, Release, SealedCopy,
 };
 use verbund_lease::Terms;
 use verbund_machine::{Held, State};
@@ -17,9 +17,11 @@ use verbund_model::resource::{
 use verbund_model::{Document, WorkloadName};
 
 use super::bundles::Bundles;
+use super::distrust;
 use super::hosts::HostCheck;
 use super::opened::Opened;
 use super::secrets::SecretOpener;
+use crate::enforced::Excluded;
 
 /// The copies that an agent received last. An unchanged copy stays the same `Arc`.
 #[derive(Default)]
@@ -40,6 +42,7 @@ impl Copies {
     pub fn desired(
         &mut self,
         state: &State,
+        sites: &Excluded,
         cluster: &Cluster,
         known: &BTreeSet<WorkloadName>,
         opening: &SecretOpener,
@@ -70,6 +73,7 @@ impl Copies {
                 release: Some(release(state, &workload, &copy)),
                 stored: stored(state, cluster, &name),
                 excluded: excluded.clone(),
+                distrust: distrust::of(state, sites, &workload.value, &cluster.name),
                 ..wanted(&workload, &copy)
             };
 
@@ -104,6 +108,8 @@ impl Copies {
 
         Desired {
             index: state.applied().index,
+            format: state.format(),
+            directives: 0,
             cluster: cluster.name.clone(),
             lease: lease(state, cluster),
             cluster_kinds: cluster.spec.cluster_kinds.clone(),
@@ -196,6 +202,7 @@ fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
         == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
         && (&a.database, &a.data, a.release) == (&b.database, &b.data, b.release)
         && (&a.organisation, &a.stored, &a.excluded) == (&b.organisation, &b.stored, &b.excluded)
+        && a.distrust == b.distrust
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
 }
@@ -254,6 +261,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Distrust::default(),
         amounts: spec.requirements.amounts.clone(),
         pod_security: Level::of(&spec.requirements.labels),
     }
@@ -290,6 +298,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         release: None,
         stored: stored(state, cluster, name),
         excluded: [].into(),
+        distrust: Distrust::default(),
         amounts: Amounts::default(),
         // The namespace keeps its level.
         pod_security: Level::default(),

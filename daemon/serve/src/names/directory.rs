@@ -1,13 +1,17 @@
 //! Reads zones and names from the replicated state, and tracks whether that state is current.
 
+use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use verbund_machine::State;
-use verbund_model::HostName;
 use verbund_model::resource::{DnsZone, Mode};
+use verbund_model::{ClusterName, HostName};
 use verbund_names::server::{Directory, Target};
 use verbund_node::NodeHandle;
+
+use crate::enforced::Excluded;
 
 /// Linearizable reads per lease. Several in a row may fail, for example during an election.
 const READS_PER_LEASE: u32 = 8;
@@ -32,7 +36,8 @@ impl Reader {
         let (state, since_leader) = self.node.read_stale();
         let age =
             if has_names(&state) { confirmed.map(|began| began.elapsed()) } else { since_leader };
-        StateDirectory { is_current: age.is_some_and(|age| age < lease(&state)), state }
+        let is_current = age.is_some_and(|age| age < lease(&state));
+        StateDirectory { is_current, state, excluded: Excluded::at(&self.node) }
     }
 
     /// Confirms the state several times per lease, while there are names.
@@ -87,25 +92,31 @@ fn lease(state: &State) -> Duration {
 
 /// Returns where a name leads: to the addresses that the clusters of its workload have in the
 /// network of its zone.
-pub fn target(state: &State, host: &HostName) -> Option<Target> {
+pub fn target(state: &State, excluded: &Excluded, host: &HostName) -> Option<Target> {
     let ((workload, name), zone) = (state.named(host)?, state.zone_of(host)?);
-    let in_network =
-        |cluster| state.addresses_of_cluster(cluster)?.value.addresses.get(&zone.network);
     Some(Target {
-        addresses: state
-            .leads_to(&workload.name)
-            .into_iter()
-            .filter_map(in_network)
-            .flatten()
-            .copied()
-            .collect(),
+        addresses: addresses(state, excluded, zone, state.leads_to(&workload.name)),
         ttl: name.ttl,
         exclusive: matches!(workload.spec.mode, Mode::Exclusive { .. }),
     })
 }
 
+/// Returns the addresses of clusters in the network of a zone, without those at excluded sites.
+pub fn addresses<'a>(
+    state: &State,
+    excluded: &Excluded,
+    zone: &DnsZone,
+    clusters: impl IntoIterator<Item = &'a ClusterName>,
+) -> BTreeSet<IpAddr> {
+    let trusted = clusters.into_iter().filter(|cluster| !excluded.has_cluster(state, cluster));
+    let in_network =
+        |cluster| state.addresses_of_cluster(cluster)?.value.addresses.get(&zone.network);
+    trusted.filter_map(in_network).flatten().copied().collect()
+}
+
 pub struct StateDirectory {
     state: Arc<State>,
+    excluded: Excluded,
     is_current: bool,
 }
 
@@ -115,7 +126,7 @@ impl Directory for StateDirectory {
     }
 
     fn target(&self, host: &HostName) -> Option<Target> {
-        target(&self.state, host)
+        target(&self.state, &self.excluded, host)
     }
 
     fn has_names_below(&self, host: &HostName) -> bool {

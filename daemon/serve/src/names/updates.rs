@@ -10,11 +10,12 @@ use tokio::task::JoinSet;
 use verbund_config::UpdateKey;
 use verbund_machine::State;
 use verbund_model::HostName;
-use verbund_model::resource::{Millis, ZoneUpdates};
+use verbund_model::resource::{CopyRole, Millis, ZoneUpdates};
 use verbund_names::update::{Entry, Failure, Publisher, Stamp};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
 
-use super::directory::{next_change, target};
+use super::directory::{addresses, next_change, target};
+use crate::enforced::Excluded;
 
 /// Interval at which a task looks for retries and checks that are due.
 const TICK: Duration = Duration::from_millis(500);
@@ -97,22 +98,26 @@ async fn follow(
     // Returns false if the zone no longer has these updates.
     let take = |publisher: &mut Publisher, state: &State| {
         publisher.retain(|host| is_in(state, host, &zone));
-        publisher.want(entries(state, &zone));
+        publisher.want(entries(state, &Excluded::at(&node), &zone));
         state.zone(&zone).is_some_and(|found| found.value.updates.as_ref() == Some(&updates))
     };
 
     let mut taken = None;
     loop {
         let state = node.read_stale().0;
-        let index = state.applied().index;
-        if taken.replace(index) != Some(index) && !take(&mut publisher, &state) {
+        let (index, excluded) = (state.applied().index, Excluded::at(&node));
+        let is_ahead = excluded.is_ahead_of(&state);
+        let now = Some((index, excluded));
+        if taken != now && !take(&mut publisher, &state) {
             break;
         }
+        taken = now;
         drop(state);
 
-        // A node without a majority sends nothing. The status already warns of that.
+        // A node without a majority sends nothing, and the status warns of that. An exclusion cannot
+        // wait for one. The markers keep an outdated sender from undoing a newer one.
         if publisher.is_due(Instant::now())
-            && let Ok(state) = node.read().await
+            && let Ok(state) = if is_ahead { Ok(node.read_stale().0) } else { node.read().await }
         {
             if !take(&mut publisher, &state) {
                 break;
@@ -149,13 +154,13 @@ fn stamp(state: &State) -> Stamp {
     }
 }
 
-fn entries(state: &State, zone: &HostName) -> BTreeMap<HostName, Entry> {
+fn entries(state: &State, excluded: &Excluded, zone: &HostName) -> BTreeMap<HostName, Entry> {
     let hosts = state.hosts().filter(|host| is_in(state, host, zone));
-    hosts.filter_map(|host| Some((host.clone(), entry(state, host, zone)?))).collect()
+    hosts.filter_map(|host| Some((host.clone(), entry(state, excluded, host, zone)?))).collect()
 }
 
-fn entry(state: &State, host: &HostName, zone: &HostName) -> Option<Entry> {
-    let (target, workload) = (target(state, host)?, &state.named(host)?.0.name);
+fn entry(state: &State, excluded: &Excluded, host: &HostName, zone: &HostName) -> Option<Entry> {
+    let (target, workload) = (target(state, excluded, host)?, &state.named(host)?.0.name);
     let placement = state.placement(workload);
     let of_clusters = state
         .leads_to(workload)
@@ -166,8 +171,19 @@ fn entry(state: &State, host: &HostName, zone: &HostName) -> Option<Entry> {
         state.workload(workload)?.version,
         placement.map_or(0, |p| p.version),
     ];
+
+    // Resolvers remember for long that a name has no address. So it leads to the standby meanwhile.
+    let copies = placement.iter().flat_map(|held| &held.value.copies);
+    let (standbys, others): (Vec<_>, _) = copies.partition(|copy| copy.role == CopyRole::Standby);
+    let home = placement.and_then(|held| held.value.home.as_ref());
+    let mut former = others.iter().map(|copy| &copy.cluster).chain(home);
+    let withdraws = target.addresses.is_empty() && former.any(|at| excluded.has_cluster(state, at));
+    let standbys = standbys.iter().map(|copy| &copy.cluster).filter(|_| withdraws);
+
     Some(Entry {
-        addresses: target.addresses,
+        addresses: &target.addresses
+            | &addresses(state, excluded, &state.zone(zone)?.value, standbys),
+        withdraws,
         ttl: target.ttl,
         epoch: placement.map_or(0, |placement| placement.value.epoch),
         changed: of_clusters.map(|addresses| addresses.version).chain(versions).max()?,

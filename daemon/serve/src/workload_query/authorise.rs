@@ -12,7 +12,8 @@
 //!
 //! A sign-in counts as a Softwarebetreiber of the workloads that it names, and never deletes data.
 //!
-//! Users who may delete a workload, by the same rules as in apply, may also delete its kept data.
+//! Users who may delete a workload, by the same rules as in apply, may also delete its kept data,
+//! once the log has their order.
 //! Users who may apply a workload may also try it on a cluster. Users who may drill it may also
 //! have its standby's copy proved.
 
@@ -71,12 +72,9 @@ pub fn authorise(
     };
     if let Question::Clear(clearing) = question {
         state.authorise_clearing(&by.login.key, workload, now)?;
-        return clearable(
-            clearing,
-            cluster,
-            placement,
-            state.replication(workload).map(|held| &held.value),
-        );
+        let replication = state.replication(workload).map(|held| &held.value);
+        clearable(clearing, cluster, placement, replication)?;
+        return state.check_recorded(&by.login.key, clearing, now);
     }
 
     if let Question::Proof(_) = question {

@@ -53,6 +53,7 @@ outage-missing-nothing = es fehlt nichts
 outage-missing-since = was seit { $since } geschrieben wurde, kann fehlen: die letzten { $shortest } bis { $longest }
 outage-missing-seconds = was in den letzten Sekunden geschrieben wurde, kann fehlen
 outage-missing-unknown = wie viel fehlt, ist nicht bekannt
+outage-missing-suspect = unbekannt: Die Daten stammen von einem ausgeschlossenen Standort, alles kann also verändert sein oder fehlen
 outage-volumes-left = Verbund kopiert sie nicht; sie sind auf { $cluster } geblieben
 outage-decided-automatically = dem Verbund, automatisch, wie es das Dokument des Fachverfahrens erlaubt
 outage-decided-coordinators = den Koordinatoren, mit dem Ausschluss

@@ -320,6 +320,8 @@ refusal-one-of-classes = mindestens eine von diesen: { $classes }
 refusal-name-of-object = der Name eines Kubernetes-Objekts: a-z, 0-9, Bindestriche und Punkte
 refusal-copied-secret-clashes = Der Name { $secret } ähnelt zu sehr dem eines anderen Geheimnisses dieses Fachverfahrens; ein versiegeltes Geheimnis erreicht den Standby ohnehin
 refusal-lacks-copy = Der Cluster { $cluster } hat keine aktuelle Kopie der Dateien und Secrets des Fachverfahrens { $workload }; „verbund describe standby { $workload }“ zeigt, was fehlt
+refusal-data-is-suspect = Die Daten des Fachverfahrens { $workload } liegen auf dem Cluster { $cluster }, dessen Standort ausgesetzt oder ausgeschlossen ist; von dort wird nichts kopiert. Warten Sie, bis die Aussetzung endet, oder starten Sie die Kopie des Standbys mit „verbund failover { $workload }“
+refusal-order-not-recorded = Dieser Auftrag, Daten des Fachverfahrens { $workload } auf dem Cluster { $cluster } zu löschen, steht nicht im Prüfprotokoll; reichen Sie zuerst den Befehl deleteData ein, wie es „verbund delete data“ ab Release 0.6 tut
 refusal-files-missing-since = Dem Cluster { $cluster } können die Dateien seit { $since } fehlen; nehmen Sie den Verlust hin oder warten Sie auf die alte Kopie
 refusal-files-missing = Der Cluster { $cluster } hat keine vollständige Kopie der Dateien; nehmen Sie den Verlust hin oder warten Sie auf die alte Kopie
 refusal-secrets-missing = Nicht jedes Objekt aus data.secrets und data.configMaps hat den Cluster { $cluster } erreicht; nehmen Sie den Verlust hin oder warten Sie auf die alte Kopie
@@ -519,7 +521,7 @@ refusal-pods = Pods
 
 ## what protects data from a copy at a site that is not believed
 refusal-protected-in-parallel = Parallel: Mehrere Kopien dürfen laufen. Die Kopie am ausgeschlossenen Standort bekommt keinen Datenverkehr und keine Geheimnisse mehr.
-refusal-protected-by-data = Geschützt durch die Fencing-Stufe data: Der Datenspeicher weist ältere Epochen ab, auch von einem feindlichen Standort.
+refusal-protected-by-data = Fencing-Stufe data: Der Datenspeicher weist Schreibzugriffe der alten Kopie ab, sobald die neue läuft. Was der Standort vorher geschrieben hat, bleibt.
 refusal-protected-by-time = Nur durch Zeit geschützt: Die neue Kopie startet, nachdem die Lease geendet hat. Ein feindlicher Standort kann den Wächter umgehen und die alte Kopie weiterlaufen lassen.
 refusal-protected-by-confirmation = Nicht geschützt: Die neue Kopie startet erst, wenn ein Koordinator bestätigt, dass die alte gestoppt ist (verbund cluster confirm-stopped).
 

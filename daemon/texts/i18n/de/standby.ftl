@@ -35,6 +35,7 @@ standby-data-behind = { $state }. { $rows } Bis sich das ändert, erfolgt kein a
 standby-data-asynchronous = asynchron (rpo: { $rpo }); { $lag }. Ein Failover kann die letzten Zeilen verlieren, darum entscheidet ein Mensch
 standby-data-within-rpo = asynchron; { $lag }. Der Failover geschieht von selbst, wenn er die Zeilen von höchstens { $rpo } s verliert
 standby-data-skips = eine Einstellung bestätigt Commits, bevor der Standby sie hat; ein Failover kann darum Zeilen verlieren. Prüfen Sie fsync, und suchen Sie synchronous_commit von Rollen und Datenbanken mit \drds in psql
+standby-data-suspect = sie stammen vom Standort { $site }, der ausgeschlossen oder ausgesetzt ist. Die Kopie kann gefälscht oder unvollständig sein, und spätere Änderungen fehlen ihr; „verbund status“ sagt, bis wann sie gefolgt ist
 standby-data-kept = die alte Datenbank auf { $cluster } bleibt erhalten und empfängt keine Zeilen. Benötigte Daten daraus sichern, dann ausführen: { $command }
 standby-data-moving = { $cluster } wartet auf die letzten Zeilen eines geplanten Umzugs. Falls der alte Standort ausgefallen ist, auf diese Zeilen verzichten mit: { $command }
 standby-volumes-none = die Manifeste haben keine Volumes, deren Inhalt folgen muss

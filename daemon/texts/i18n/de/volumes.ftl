@@ -36,6 +36,8 @@ volumes-unchecked = Es lässt sich nicht prüfen, welche Volumes auf { $cluster 
 
 clear-begun = Die Daten, die { $workload } auf { $cluster } hinterlassen hat, werden gelöscht. Ob sie weg sind, zeigt: { $command }
 clear-done = { $workload } hat auf { $cluster } keine Daten mehr.
+clear-retained = Die Claims von { $workload } auf { $cluster } sind gelöscht, aber der Speicher hat diese Volumes samt ihren Daten noch: { $volumes }. Nur der Plattformbetreiber des Standorts kann sie löschen.
+about-clear = Daten des Fachverfahrens { $workload } auf { $cluster } löschen
 clear-left = Seine letzte Kopie dort wurde vor { $ago } gestoppt.
 clear-loses = Endgültig gelöscht wird, was { $workload } auf { $cluster } hinterlassen hat, mit seinem Namespace und dem Inhalt seiner Volumes:
 clear-nothing = { $workload } hat auf { $cluster } keine Daten.

@@ -53,6 +53,7 @@ outage-missing-nothing = nothing is missing
 outage-missing-since = writes since { $since } may be missing: those of the last { $shortest } to { $longest }
 outage-missing-seconds = the writes of the last few seconds may be missing
 outage-missing-unknown = it is not known how much is missing
+outage-missing-suspect = not known: the data comes from an excluded site, so any of it may be changed or missing
 outage-volumes-left = Verbund does not copy them; they stayed on { $cluster }
 outage-decided-automatically = the federation, automatically, as the workload's document allows
 outage-decided-coordinators = the coordinators, with the exclusion

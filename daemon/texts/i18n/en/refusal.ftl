@@ -340,7 +340,7 @@ refusal-cpu = CPU (thousandths)
 
 ## what protects data from a copy at a site that is not believed
 refusal-protected-in-parallel = Parallel: several copies may run. The copy at the excluded site no longer gets traffic or secrets.
-refusal-protected-by-data = Protected by fence level data: the data store rejects older epochs, even from a hostile site.
+refusal-protected-by-data = Fence level data: the data store rejects writes of the old copy once the new one runs. That undoes nothing that the site wrote before.
 refusal-protected-by-time = Protected only by time: the new copy starts after the lease has ended. A hostile site can bypass the guard and keep the old copy running.
 refusal-protected-by-confirmation = Not protected: the new copy starts only when a coordinator confirms that the old one has stopped (verbund cluster confirm-stopped).
 

@@ -35,6 +35,7 @@ standby-data-behind = { $state }. { $rows } Until that changes, a failover is no
 standby-data-asynchronous = asynchronous (rpo: { $rpo }); { $lag }. A failover may lose the last rows, so a person decides
 standby-data-within-rpo = asynchronous; { $lag }. It fails over by itself if that loses the rows of at most { $rpo } s
 standby-data-skips = a setting lets commits return before the standby has them, so a failover can lose rows. Check fsync, and find the synchronous_commit of roles and databases with \drds in psql
+standby-data-suspect = it comes from the site { $site }, which is excluded or suspended. The copy may be forged or incomplete, and lacks later writes; "verbund status" says until when it followed
 standby-data-kept = the old database on { $cluster } is kept and receives no rows. Save what you need from it, then run: { $command }
 standby-data-moving = { $cluster } waits for the last rows of a planned move. If the old site is lost, give them up with: { $command }
 standby-volumes-none = the manifests have no volumes whose content must follow

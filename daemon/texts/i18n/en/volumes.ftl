@@ -36,6 +36,8 @@ volumes-unchecked = Cannot check which volumes are on { $cluster } ({ $reason })
 
 clear-begun = The data that { $workload } left on { $cluster } is being deleted. To see whether it is gone, run: { $command }
 clear-done = { $workload } has no data left on { $cluster }.
+clear-retained = The claims of { $workload } on { $cluster } are deleted, but the storage still has these volumes, and their data: { $volumes }. Only the site's Plattformbetreiber can delete them.
+about-clear = deleting data of the workload { $workload } on { $cluster }
 clear-left = Its last copy there stopped { $ago } ago.
 clear-loses = This permanently deletes what { $workload } left on { $cluster }: its namespace and the content of its volumes:
 clear-nothing = { $workload } has no data on { $cluster }.

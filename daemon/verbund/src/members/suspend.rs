@@ -7,11 +7,13 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_machine::Moved;
+use verbund_model::resource::Waiting;
 use verbund_operations::documents::moment::Until;
 use verbund_operations::members::member::Member;
 use verbund_operations::members::suspension::{self, Preview};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
+use verbund_view::directives::comes_from;
 
 use crate::app::App;
 use crate::cli::Confirm;
@@ -38,10 +40,10 @@ pub async fn suspend(
     let Preview { moved, unknown } = suspension::preview(&client, &members).await;
 
     unknown.iter().for_each(|failure| say(&t!("suspend-unknown", reason = failure.problem())));
-    if moved.is_empty() {
-        say(&t!("suspend-moves-nothing"));
-    } else {
+    if !moved.is_empty() {
         say(&format!("{}\n{}", t!("suspend-moves"), moves(&moved, members.len() == 1)));
+    } else if unknown.is_empty() {
+        say(&t!("suspend-moves-nothing"));
     }
     let names = listed(members.iter().map(Member::name));
     app.confirm(&t!("confirm-suspend", members = names), options.confirm.yes)?;
@@ -50,18 +52,19 @@ pub async fn suspend(
     app.change(&client, suspension::suspend(&*client, members, options.reason, until).await?).await
 }
 
-/// Lists the workloads that move. Shows their targets only if a single member is suspended, because
-/// workloads of several members may compete for the same space. Workloads without another place
-/// stay.
+/// Lists what happens to each workload. Names targets only if a single member is suspended, because
+/// workloads of several members may compete for the same space.
 fn moves(workloads: &[Moved], is_one: bool) -> String {
-    let mut heads = vec![t!("column-workload"), t!("column-from")];
-    heads.extend(is_one.then(|| t!("column-to")));
-    let mut table = Table::new(heads);
+    let mut table = Table::new(vec![t!("column-workload"), t!("column-from"), t!("column-to")]);
     for one in workloads {
-        let mut row = vec![one.workload.to_string(), listed(&one.from)];
-        let to = || if one.to.is_empty() { t!("suspend-stays") } else { listed(&one.to) };
-        row.extend(is_one.then(to));
-        table.row(row);
+        let to = match &one.waiting {
+            Some(Waiting::Person) if one.active => t!("suspend-undecided"),
+            _ if one.to.is_empty() && one.active => t!("suspend-stays"),
+            _ if one.to.is_empty() => t!("impact-no-standby"),
+            _ if is_one => listed(&one.to),
+            _ => "-".to_owned(),
+        };
+        table.row(vec![one.workload.to_string(), comes_from(one), to]);
     }
     table.render()
 }

@@ -12,6 +12,7 @@ use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values;
 use verbund_operations::members::policy;
 use verbund_operations::resource::{by_prefix, deletion, is_digest};
+use verbund_operations::workloads::data::clearing;
 use verbund_texts::t;
 
 use super::get::{Filter, full_name};
@@ -85,8 +86,8 @@ pub async fn run(app: &App, delete: Delete) -> Result<Exit, Failure> {
     if preview.waits_for_stop() {
         say(&t!("erase-waits", workload = name.as_str()));
     }
-    for cluster in deletion::erase(&client, &preview).await? {
-        say(&t!("clear-done", workload = name.as_str(), cluster = cluster.as_str()));
+    for (cluster, retained) in deletion::erase(&client, &preview).await? {
+        say(&clearing::done_text(name.as_str(), &cluster, &retained));
     }
     Ok(exit)
 }

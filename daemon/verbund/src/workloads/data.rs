@@ -201,9 +201,14 @@ async fn submit(
 ) -> Result<(Value, String, Exit), Failure> {
     let cluster = preview.cluster();
     let (name, place) = (workload.as_str(), cluster.as_str());
-    let gone = clearing::submit(client, preview, &[Loss::DataLoss]).await? == Outcome::Gone;
+    let (gone, retained) = match clearing::submit(client, preview, &[Loss::DataLoss]).await? {
+        Outcome::Gone(retained) => (true, retained),
+        Outcome::Begun => (false, [].into()),
+    };
 
-    let text = if gone && !preview.objects().is_empty() {
+    let text = if !retained.is_empty() {
+        clearing::done_text(name, cluster, &retained)
+    } else if gone && !preview.objects().is_empty() {
         t!("clear-done-objects", workload = name, cluster = place)
     } else if gone && preview.has_copy {
         let files = preview.files.map(|what| match what {
@@ -228,6 +233,9 @@ async fn submit(
         json!({ "workload": workload, "cluster": cluster, "removed": preview.data, "gone": gone });
     if let Some(files) = preview.files {
         value["files"] = json!(files);
+    }
+    if !retained.is_empty() {
+        value["retained"] = json!(retained);
     }
     Ok((value, text + "\n", if gone { Exit::Ok } else { Exit::Unknown }))
 }

@@ -12,7 +12,7 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Algorithm, Document, Hash, KeyId, NodeId, PublicKey, Refusal};
 
 use crate::command_context::{CommandContext, Decision, check_key, conflict, invalid, within};
-use crate::format::{FORMATS_CAN_BE_SKIPPED, NEED_TO_KNOW, NEIGHBOURS, RULES, may_follow};
+use crate::format::{FORMATS_CAN_BE_SKIPPED, NEED_TO_KNOW, NEIGHBOURS, may_follow};
 use crate::limits::{MAX_COORDINATORS, MAX_DOCUMENT, MAX_POLICIES};
 use crate::object::label;
 use crate::state::State;
@@ -238,7 +238,7 @@ impl CommandContext<'_> {
         self.state.tables.single.put((), Single { format, ..single });
 
         let State { tables, index, .. } = &mut *self.state;
-        index.has_rules = format >= RULES;
+        index.set_format(format);
         tables.policies.iter().for_each(|(_, held)| index.policy(&held.value, true));
     }
 

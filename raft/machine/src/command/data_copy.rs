@@ -87,7 +87,7 @@ impl CommandContext<'_> {
         names.iter().for_each(|name| self.settle_data_copy(name));
     }
 
-    fn settle_data_copy(&mut self, name: &WorkloadName) {
+    pub(super) fn settle_data_copy(&mut self, name: &WorkloadName) {
         let workload =
             self.state.find::<Workload>(name).filter(|held| held.value.spec.copied().is_some());
         let (Some(workload), Some(placement)) = (workload, self.state.find::<Placement>(name))
@@ -190,6 +190,10 @@ impl CommandContext<'_> {
 
     /// Stores a row if it has changed. Starts a round if earlier reports no longer answer it.
     pub(super) fn put_data_copy(&mut self, mut copy: DataCopy) {
+        if self.state.index.inventory.is_suspect(&copy.source) {
+            copy.clusters.values_mut().for_each(|files| files.is_current = false);
+        }
+
         let before = self.state.find::<DataCopy>(&copy.workload).map(|held| held.value.clone());
         if before.as_ref() == Some(&copy) {
             return;

@@ -365,7 +365,7 @@ impl CommandContext<'_> {
         moved.iter().for_each(|name| self.settle_incidents_of(name));
     }
 
-    fn settle_incidents_of(&mut self, name: &WorkloadName) {
+    pub(super) fn settle_incidents_of(&mut self, name: &WorkloadName) {
         for incident in &self.state.index.incidents.of(name) {
             self.resolve_if_hosted(incident);
             self.resolve_if_copy_is_gone(incident);
@@ -377,8 +377,10 @@ impl CommandContext<'_> {
             return;
         };
         let (placement, workload) = (placement.value.clone(), &workload.value);
-        // An automatic failover waits for a person only if data may be missing.
-        let asks = workload.spec.failover != FailoverAuthority::Manual && !workload.deleting;
+        // An automatic failover waits for a person only if data may be missing, or is suspect.
+        let is_suspect = self.state.suspect_source(name).is_some();
+        let asks = (workload.spec.failover != FailoverAuthority::Manual || is_suspect)
+            && !workload.deleting;
         let decision = AwaitedDecision { since: self.now, rpo: workload.spec.rpo };
 
         let names = self.state.index.incidents.of(name);
@@ -422,8 +424,8 @@ impl CommandContext<'_> {
             open.iter().filter(|incident| !standby(&incident.cluster)).collect();
         let missing = self
             .state
-            .find::<Replication>(&placement.workload)
-            .and_then(|found| rows_missing(&found.value))
+            .suspicion(&placement.workload)
+            .or_else(|| rows_missing(&self.state.find::<Replication>(&placement.workload)?.value))
             .or_else(|| self.files_missing(&placement.workload));
         for incident in &left {
             let reason = missing

@@ -222,6 +222,7 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
         Refused::NotActive => phrase::not_active(workload),
         Refused::LacksData { cluster } => phrase::lacks_data(cluster, workload),
         Refused::LacksFiles { cluster } => phrase::lacks_copy(cluster, workload),
+        Refused::SuspectData { cluster } => phrase::data_is_suspect(workload, cluster),
         Refused::NoTarget => phrase::no_target(workload),
     };
 

@@ -40,6 +40,7 @@ impl CommandContext<'_> {
         };
 
         let (is_primary, mut is_measured) = (after.primary == *cluster, false);
+        let is_suspect = self.state.index.inventory.is_suspect(&after.primary);
         match report {
             DatabaseReport::Reachable { address } => {
                 after.copies.entry(cluster.clone()).or_default().address = Some(address.clone());
@@ -49,6 +50,8 @@ impl CommandContext<'_> {
             {
                 serve(&mut after, self.now);
             }
+            // No report may attach the standby to a suspect primary, or give up its database.
+            _ if is_suspect => {}
             DatabaseReport::Standby { round, state } if is_primary && is_active(after.epoch) => {
                 let skips = *state == ReplicaState::Current && after.state != ReplicaState::Joining;
                 let unwanted = state.is_synchronous() && rpo > 0;
@@ -137,7 +140,7 @@ impl CommandContext<'_> {
         names.iter().for_each(|name| self.settle_replication(name));
     }
 
-    fn settle_replication(&mut self, name: &WorkloadName) {
+    pub(super) fn settle_replication(&mut self, name: &WorkloadName) {
         let (Some(workload), Some(placement), Some(before)) = (
             self.state.find::<Workload>(name),
             self.state.find::<Placement>(name),
@@ -180,11 +183,15 @@ impl CommandContext<'_> {
         let standby =
             standbys.min_by_key(|cluster| Some(*cluster) != replication.standby.as_ref()).cloned();
         if standby != replication.standby {
-            if replication.serving {
-                replication.token = None;
-            }
-            self.set_state(replication, ReplicaState::Detached);
+            self.detach(replication);
             (replication.standby, replication.round) = (standby, self.index);
+        }
+        // The commits of an excluded primary keep waiting for the standby, which fences it.
+        let primary = &replication.primary;
+        if self.state.index.inventory.is_suspect(primary)
+            && !self.state.is_at_excluded_site(primary)
+        {
+            self.detach(replication);
         }
 
         let is_placed =
@@ -192,6 +199,13 @@ impl CommandContext<'_> {
         replication
             .copies
             .retain(|cluster, copy| copy.complete_until.is_some() || is_placed(cluster));
+    }
+
+    fn detach(&self, replication: &mut Replication) {
+        if replication.serving {
+            replication.token = None;
+        }
+        self.set_state(replication, ReplicaState::Detached);
     }
 
     fn promote(&self, replication: &mut Replication, cluster: &ClusterName, is_failover: bool) {
@@ -239,11 +253,11 @@ impl CommandContext<'_> {
             .find(|copy| copy.role == CopyRole::Active)
             .map(|copy| &copy.cluster);
         let Some(place) = placement.target.as_ref().or(active) else { return Ok(None) };
+        let order = Replication { loss_accepted: Some(place.clone()), ..replication.clone() };
         match replication.rows_at(place) {
-            Rows::All => Ok(None),
-            _ if accepted => {
-                Ok(Some(Replication { loss_accepted: Some(place.clone()), ..replication.clone() }))
-            }
+            // The order must outlast the wait for the old copy.
+            Rows::All => Ok(self.state.suspect_source(&placement.workload).map(|_| order)),
+            _ if accepted => Ok(Some(order)),
             Rows::Until(since) => {
                 Err(conflict(phrase::rows_missing_since(place, Phrase::Time(since))))
             }

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cluster, CopyRole, SealedSecret, StoredData, StoredObject, Usage, Waiting, Workload,
+    Cluster, CopyRole, SealedSecret, StoredData, StoredObject, StoredReport, Usage, Waiting,
+    Workload,
 };
 use verbund_model::{Accepted, ClusterName, OrgName, Refusal, WorkloadName};
 
@@ -37,12 +38,16 @@ impl Row for LastPlaces {
 }
 
 impl CommandContext<'_> {
-    pub(crate) fn report_stored(
-        &mut self,
-        cluster: &ClusterName,
-        workload: &WorkloadName,
-        objects: &[StoredObject],
-    ) -> Decision {
+    pub(crate) fn report_stored(&mut self, report: &StoredReport) -> Decision {
+        let StoredReport { cluster, workload, objects, retained } = report;
+        // Only the audit log has these.
+        within(
+            || phrase::number_of("retained"),
+            retained.len() as u64,
+            StoredData::MAX_OBJECTS as u64,
+        )?;
+        retained.iter().try_for_each(|volume| check_name("retained", volume))?;
+
         let version = self.existing::<Cluster>(cluster)?.version;
         let old = self.state.find::<StoredData>(&(workload.clone(), cluster.clone()));
         let before = old.map_or(&[][..], |old| &old.value.objects);
@@ -70,7 +75,7 @@ impl CommandContext<'_> {
                 workload: workload.clone(),
                 cluster: cluster.clone(),
                 organisation,
-                objects: objects.to_vec(),
+                objects: objects.clone(),
                 kept_since: kept_times.values().min().copied(),
                 kept_times,
             });
@@ -193,16 +198,17 @@ impl State {
 fn check_objects(objects: &[StoredObject]) -> Result<(), Refusal> {
     within(|| phrase::number_of("objects"), objects.len() as u64, StoredData::MAX_OBJECTS as u64)?;
 
-    let is_valid = |text: &str| {
-        (1..=253).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic() && b != b'/')
-    };
     for (at, object) in objects.iter().enumerate() {
         for (field, text) in [("kind", &object.kind), ("name", &object.name)] {
-            if !is_valid(text) {
-                let field = format!("objects[{at}].{field}");
-                return Err(form::wrong(&field, text, phrase::stored_name()));
-            }
+            check_name(&format!("objects[{at}].{field}"), text)?;
         }
     }
     Ok(())
+}
+
+/// Checks the kind or the name of an object.
+pub(super) fn check_name(field: &str, text: &str) -> Result<(), Refusal> {
+    let is_valid =
+        (1..=253).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic() && b != b'/');
+    if is_valid { Ok(()) } else { Err(form::wrong(field, text, phrase::stored_name())) }
 }

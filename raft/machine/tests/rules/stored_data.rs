@@ -29,6 +29,7 @@ pub fn claim(name: &str, usage: Usage) -> StoredObject {
 pub fn report(cluster: &str, workload: &str, objects: &[StoredObject]) -> Command {
     let objects = objects.to_vec();
     Command::ReportStored(StoredReport {
+        retained: Vec::new(),
         cluster: name(cluster),
         workload: name(workload),
         objects,

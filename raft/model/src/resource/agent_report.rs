@@ -16,6 +16,15 @@ pub struct StoredReport {
     pub workload: WorkloadName,
     /// The objects, at most 256. An empty list means that none is left.
     pub objects: Vec<StoredObject>,
+    /// Names of the volumes that the storage has kept although their claims are deleted, at most
+    /// 256. Only the cluster's operator can delete them. Needs log format 9.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retained: Vec<String>,
+}
+
+impl StoredReport {
+    /// The log format from which reports name retained volumes.
+    pub const RETAINED_FROM: u32 = 9;
 }
 
 /// The parts of an observation that change often. For the next seven hours, the agent reports only

@@ -296,4 +296,10 @@ pub enum DataReport {
         /// The reason for a failure.
         trouble: Option<FileTrouble>,
     },
+    /// The standby has stopped all copying from an excluded or suspended site, also that of the
+    /// database. Needs log format 9.
+    CutOff {
+        /// Time after which nothing has arrived, in milliseconds since 1970.
+        at: Millis,
+    },
 }

@@ -78,6 +78,13 @@ pub enum OutageCause {
 }
 
 impl Outage {
+    /// Returns true if the data comes from an excluded site. Then nobody knows what is missing,
+    /// whatever an earlier release has recorded.
+    #[must_use]
+    pub const fn has_suspect_data(&self) -> bool {
+        matches!(self.cause, OutageCause::Excluded { .. })
+    }
+
     /// How long a rollout may take, and how long after a change it may begin.
     pub const ROLLOUT: Millis = 60_000;
 

@@ -24,6 +24,8 @@ pub struct Postgres {
 impl Postgres {
     /// API group of CloudNativePG.
     pub const GROUP: &str = "postgresql.cnpg.io";
+    /// The end of the name of [`Self::authority`].
+    pub const AUTHORITY_SUFFIX: &str = "-sites-ca";
 
     /// Returns the kind that a cluster reports only if its CloudNativePG is new enough: 1.28 or
     /// later.
@@ -67,7 +69,7 @@ impl Postgres {
     /// `ca.crt` and `ca.key`. Returns `None` if [`Self::postgres`] is not a valid name.
     #[must_use]
     pub fn authority(&self) -> Option<SecretName> {
-        SecretName::new(format!("{}-sites-ca", self.postgres)).ok()
+        SecretName::new(format!("{}{}", self.postgres, Self::AUTHORITY_SUFFIX)).ok()
     }
 }
 

@@ -1,12 +1,12 @@
 //! Directives, and whether this node takes part in the federation.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use tokio::sync::watch;
 use verbund_identity::directive;
 use verbund_model::resource::{Millis, SignedLogEnd};
-use verbund_model::{KeyId, NodeId};
+use verbund_model::{KeyId, NodeId, SiteName};
 
 use super::NodeHandle;
 use crate::directive_store::HeldDirective;
@@ -37,6 +37,12 @@ impl NodeHandle {
     #[must_use]
     pub fn distrusts_key(&self, key: &KeyId) -> bool {
         self.0.directive_handler.directive_store.distrusts_key(key)
+    }
+
+    /// Returns the sites that directives exclude, whether the log has recorded them or not.
+    #[must_use]
+    pub fn distrusted_sites(&self) -> BTreeSet<SiteName> {
+        self.0.directive_handler.directive_store.distrusted_sites()
     }
 
     /// Returns why this node permanently stopped taking part under its id, if it did. A survivor

@@ -115,11 +115,14 @@ impl Case<'_> {
         let allowed = &self.demand.shape.sites;
         let public = facts.is_some_and(|facts| facts.operator == Operator::Public);
 
+        let stays = self.stays_with_suspect_data(&cluster.name);
+        let is_active = |standing: Option<&Standing>| stays || standing == Some(&Standing::Active);
+
         self.hold(
             cluster,
             &[
-                (Rule::SiteStanding, site.is_some_and(|site| site.standing == Standing::Active)),
-                (Rule::OrganisationStanding, organisation == Some(&Standing::Active)),
+                (Rule::SiteStanding, is_active(site.map(|site| &site.standing))),
+                (Rule::OrganisationStanding, is_active(organisation)),
                 (Rule::SitePresent, !self.inventory.absent.contains(&cluster.site)),
                 (Rule::Country, facts.is_some_and(|facts| facts.country == "DE")),
                 (Rule::PublicControl, public || !self.demand.shape.important),

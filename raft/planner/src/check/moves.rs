@@ -139,6 +139,7 @@ impl Case<'_> {
     /// Checks the authority, the generation and the fencing of an activation.
     fn activation(&self, copy: &PlacedCopy) -> Result<(), Violation> {
         self.authority(copy)?;
+        self.owner_decided(copy)?;
         self.rows(copy)?;
         self.files(copy)?;
         let open = self
@@ -251,7 +252,7 @@ impl Case<'_> {
             self.placement.cause,
             Cause::Failover | Cause::Relocate | Cause::Failback | Cause::Drill | Cause::Applied
         );
-        if asked || self.is_automatic() {
+        if asked || self.is_automatic() || self.stays_with_suspect_data(&started.cluster) {
             return Ok(());
         }
 

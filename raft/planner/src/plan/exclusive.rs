@@ -15,7 +15,10 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, fence: FenceLevel) -> Result<(), 
     }
 
     let serving = active.first();
-    if let Some(serving) = serving {
+    if let Some(source) = draft.undecided_source()? {
+        await_owner(draft, source, fence);
+        return Ok(());
+    } else if let Some(serving) = serving {
         keep_or_move(draft, serving, fence)?;
     } else if draft.request.cause == Cause::Drill {
         return Err(Refused::NotActive);
@@ -29,6 +32,26 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, fence: FenceLevel) -> Result<(), 
         if person { draft.wait(Waiting::Person) } else { start(draft, fence) }
     }
     Ok(())
+}
+
+/// Gives up any move away from suspect data, and waits for the owner. At a suspended site, the copy
+/// keeps running meanwhile, or starts again.
+fn await_owner(draft: &mut Draft<'_, '_>, source: &ClusterName, fence: FenceLevel) {
+    draft.placement.target = None;
+    draft.wait(Waiting::Person);
+
+    let is_active = draft.at(CopyRole::Active).any(|cluster| cluster == source);
+    if draft.must_leave(source) {
+        if is_active {
+            draft.stop(source);
+        }
+    } else if !(is_active && is_leased(draft, source))
+        && draft.fits_but_for_suspension(source)
+        && running(draft, fence, Some(source)).is_none()
+    {
+        draft.keep_way_back(source);
+        draft.activate(source, &[]);
+    }
 }
 
 /// Keeps, moves or stops the active copy.

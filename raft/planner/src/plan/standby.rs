@@ -63,11 +63,26 @@ fn keep_or_seek(draft: &mut Draft<'_, '_>, active: &[ClusterName]) {
 
     let held: Vec<ClusterName> =
         draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
-    let seek = draft.seek(CopyRole::Standby, active, &held);
-    match draft.workspace.best(&seek) {
-        Some((place, _)) => draft.reserve(place, active),
+    let best = |avoid: &[ClusterName]| {
+        draft.workspace.best(&draft.seek(CopyRole::Standby, active, avoid)).map(|(place, _)| place)
+    };
+    let apart =
+        same_administrators(draft, active).and_then(|same| best(&[&held[..], &same].concat()));
+
+    match apart.or_else(|| best(&held)) {
+        Some(place) => draft.reserve(place, active),
         None => draft.lack(Lack::Standby),
     }
+}
+
+/// Returns the clusters of the organisation that runs the active copy of a workload with `data`.
+/// One intruder would reach both copies there, and one exclusion would take both away.
+fn same_administrators(draft: &Draft<'_, '_>, active: &[ClusterName]) -> Option<Vec<ClusterName>> {
+    let inventory = draft.workspace.inventory;
+    let site = draft.site_of(active.first()?)?;
+
+    (inventory.suspects_data && draft.demand.data_wait.is_some())
+        .then(|| inventory.clusters_under_one_roof(site))
 }
 
 /// Keeps standbys while there is no active copy, because the workload will continue at one of them:
@@ -92,10 +107,11 @@ fn hold(draft: &mut Draft<'_, '_>) {
 }
 
 /// Returns true if a standby is still valid. Temporary reasons do not matter, except that its site
-/// is lost.
+/// is lost. Even then it stays beside a suspect source, from which no other standby could copy.
 fn stays(draft: &Draft<'_, '_>, standby: &ClusterName, active: &[ClusterName]) -> bool {
     let seek = draft.seek(CopyRole::Standby, active, &[]);
     let reasons = draft.workspace.reasons(&seek, standby);
     let breaks = |reason: &crate::Reason| !reason.rule().is_momentary();
-    !draft.is_lost(standby) && reasons.is_some_and(|reasons| !reasons.iter().any(breaks))
+    let is_replaced = draft.is_lost(standby) && draft.suspect_source().is_none();
+    !is_replaced && reasons.is_some_and(|reasons| !reasons.iter().any(breaks))
 }

@@ -14,7 +14,7 @@ use verbund_agent::{
     Agent, AgentConfig, AgentError, Answering, Clock, GuardService, Parts, SessionStore, Updates,
     Uplink,
 };
-use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, names};
+use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, Distrust, names};
 use verbund_agent_link::{LinkError, Membership, OpenSession, RenewalMessage, Sessions, Update};
 use verbund_agent_simulated::{Shape, Simulated};
 use verbund_identity::{Envelope, PureVerifier, SignatureVerifier as _, Statement};
@@ -58,6 +58,7 @@ pub fn copy(
         release: None,
         stored: None,
         excluded: [].into(),
+        distrust: Default::default(),
         database: None,
         data: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },
@@ -485,6 +486,14 @@ impl Updates for Following {
 
 impl Uplink for Daemon {
     type Watch = Following;
+
+    async fn distrust(&self) -> Result<BTreeMap<WorkloadName, Distrust>, LinkError> {
+        self.reached()?;
+        let desired = self.desired.borrow();
+        let all =
+            desired.workloads.iter().map(|(name, copy)| (name.clone(), copy.distrust.clone()));
+        Ok(all.filter(|(_, distrust)| !distrust.is_empty()).collect())
+    }
 
     async fn watch(
         &self,

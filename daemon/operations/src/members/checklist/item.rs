@@ -36,6 +36,8 @@ pub enum What {
         workload: WorkloadName,
         waiting: Option<Waiting>,
     },
+    /// A workload waits for its owner, because its data comes from an excluded site.
+    SuspectData(WorkloadName),
     /// The workload's own organisation can no longer change it.
     Orphan {
         workload: WorkloadName,
@@ -102,6 +104,10 @@ pub enum What {
 /// Work at an excluded site that only a person can report as done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duty {
+    /// Save what an investigation needs from its machines.
+    Evidence,
+    /// Find out whether an intruder has changed data that came from there.
+    Soundness,
     /// Replace the other keys and credentials that were on its machines.
     Credentials,
     /// Switch its systems off, and destroy the data there.
@@ -109,18 +115,25 @@ pub enum Duty {
 }
 
 impl Duty {
-    pub const ALL: [Self; 2] = [Self::Credentials, Self::Data];
+    pub const ALL: [Self; 4] = [Self::Evidence, Self::Soundness, Self::Credentials, Self::Data];
 
     /// Returns the name of its task.
     #[must_use]
     pub fn task(self, excluded: &Excluded) -> String {
-        let word = if self == Self::Data { "data" } else { "credentials" };
+        let word = match self {
+            Self::Evidence => "evidence",
+            Self::Soundness => "soundness",
+            Self::Credentials => "credentials",
+            Self::Data => "data",
+        };
         format!("directive-{}-{word}", excluded.number)
     }
 
     #[must_use]
     pub fn summary(self, excluded: &Excluded) -> String {
         match self {
+            Self::Evidence => t!("checklist-evidence", who = listed(&excluded.sites)),
+            Self::Soundness => t!("checklist-soundness", who = listed(&excluded.sites)),
             Self::Credentials => t!("checklist-credentials", who = listed(&excluded.sites)),
             Self::Data => t!("checklist-data", who = listed(&excluded.sites)),
         }
@@ -133,7 +146,9 @@ impl Item {
     pub fn id(&self, excluded: &Excluded) -> String {
         match &self.what {
             What::Copy { workload, cluster, .. } => format!("copy/{workload}.{cluster}"),
-            What::Place { workload, .. } => format!("place/{workload}"),
+            What::Place { workload, .. } | What::SuspectData(workload) => {
+                format!("place/{workload}")
+            }
             What::Orphan { workload, .. } => format!("orphan/{workload}"),
             What::Key { key, .. } | What::LaterKey { key, .. } => format!("key/{key}"),
             What::OrderKey => format!("order-key/{}", self.organisation()),
@@ -163,7 +178,8 @@ impl Item {
     pub fn commands(&self, excluded: &Excluded) -> Vec<String> {
         let one = match &self.what {
             What::Copy { workload, cluster, epoch, .. } => confirmation(workload, cluster, *epoch),
-            What::Place { workload, waiting: Some(Waiting::Person) } => {
+            What::Place { workload, waiting: Some(Waiting::Person) }
+            | What::SuspectData(workload) => {
                 format!("verbund failover {workload}")
             }
             What::Standby { closed, .. } if !closed.is_empty() => {

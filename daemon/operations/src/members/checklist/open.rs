@@ -50,8 +50,12 @@ impl<'a> Scope<'a> {
     /// Keys come before secrets, because a copied key could read or replace the new values.
     pub(super) fn items(&self) -> Vec<Item> {
         let placements = || self.all.placements.iter();
-        let mut all: Vec<Item> = placements().flat_map(|one| self.copies(one)).collect();
+        // Stopping an old copy may destroy traces.
+        let evidence = Duty::Evidence.task(self.excluded);
+        let (mut all, tasks): (Vec<Item>, Vec<Item>) =
+            self.tasks().into_iter().partition(|item| item.id(self.excluded).ends_with(&evidence));
 
+        all.extend(placements().flat_map(|one| self.copies(one)));
         all.extend(placements().filter_map(|one| self.place(one)));
         all.extend(self.orphans());
         all.extend(self.keys());
@@ -62,7 +66,7 @@ impl<'a> Scope<'a> {
         all.extend(placements().filter_map(|one| self.standby(one)));
         all.extend(self.files());
         all.extend(self.changes());
-        all.extend(self.tasks());
+        all.extend(tasks);
 
         // A former member cannot end an item. Its workloads are items of the coordinators.
         all.retain(|item| item.owner.as_ref().is_none_or(|owner| self.members.contains(owner)));
@@ -131,7 +135,13 @@ impl<'a> Scope<'a> {
     }
 
     fn place(&self, placement: &Placement) -> Option<Item> {
-        let owner = &self.affected(placement)?.organisation;
+        let needs = self.affected(placement)?;
+        let owner = &needs.organisation;
+        let ran_there = placement.home.as_ref().is_some_and(|home| self.is_there(home));
+        if needs.has_data() && ran_there && placement.waiting == Some(Waiting::Person) {
+            return Some(of(owner, What::SuspectData(placement.workload.clone())));
+        }
+
         let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
         let is_open = match &placement.waiting {
             // The old copy has its own item.
@@ -266,13 +276,23 @@ impl<'a> Scope<'a> {
     }
 
     fn tasks(&self) -> Vec<Item> {
-        let has_task = |duty: &Duty| {
+        let task = |duty: Duty| {
             let name = duty.task(self.excluded);
-            self.all.tasks.iter().any(|task| task.name.as_str() == name)
+            self.all.tasks.iter().find(|task| task.name.as_str() == name)
+        };
+        let is_done = |duty| task(duty).is_some_and(|task| task.done.is_some());
+        let has_data = self.all.workloads.values().any(Needs::has_data);
+
+        // Both investigations need what the destruction ends.
+        let is_due = |duty: &Duty| match duty {
+            Duty::Evidence => task(Duty::Data).is_none(),
+            Duty::Soundness => task(Duty::Data).is_none() && has_data,
+            Duty::Credentials => true,
+            Duty::Data => is_done(Duty::Evidence) && (is_done(Duty::Soundness) || !has_data),
         };
         let duties = Duty::ALL.into_iter().filter(|_| !self.excluded.sites.is_empty());
         let duties = duties
-            .filter(|duty| !has_task(duty))
+            .filter(|duty| task(*duty).is_none() && is_due(duty))
             .map(|duty| of_coordinators(What::Duty { duty, operator: self.operator().cloned() }));
 
         let own = self.all.tasks.iter().filter(|task| task.directive == Some(self.excluded.number));

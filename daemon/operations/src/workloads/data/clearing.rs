@@ -2,18 +2,20 @@
 //! manifests, the database or the files of a standby that cannot follow, or kept files. [`preview`]
 //! says what is lost, and [`submit`] has the agent delete it.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
+use verbund_machine::RECORDED_CLEARINGS;
 use verbund_model::resource::{
     Cluster, CopyPhase, CopyRole, DataCopy, Discarded, Files, PlacedCopy, Replication,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, WorkloadName};
-use verbund_texts::t;
+use verbund_texts::{listed, t};
 
 use super::files::discarded;
 use super::{at, is_kept, left, named};
@@ -36,6 +38,8 @@ pub struct Preview {
     /// `None` if only files are deleted.
     pub data: Option<WorkloadData>,
     pub files: Option<Discarded>,
+    /// The volumes that the storage is known to keep.
+    retained: BTreeSet<String>,
     /// True if the cluster has a copy. A standby copies the deleted data again afterwards.
     pub has_copy: bool,
     pub risks: Vec<Risk>,
@@ -99,9 +103,10 @@ impl action::Risk for Risk {
 }
 
 /// The state of the data when [`submit`] returns.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    Gone,
+    /// The claims are deleted. The storage still has the volumes with these names.
+    Gone(BTreeSet<String>),
     /// The cluster is still deleting it.
     Begun,
 }
@@ -163,7 +168,8 @@ pub async fn preview(
         return Err(Failure::new(t!("clear-no-member", cluster = cluster.as_str()))
             .remedy(t!("clear-no-member-remedy")));
     }
-    let data = data.map_err(|reason| unknown(cluster, reason))?;
+    let mut data = data.map_err(|reason| unknown(cluster, reason))?;
+    let retained = data.as_mut().map(take_retained).unwrap_or_default();
     if data.is_none() && files.is_none() {
         return Ok(None);
     }
@@ -172,7 +178,7 @@ pub async fn preview(
     let files = files.or(known.filter(|_| role.is_none()).map(|_| Discarded::Everything));
 
     let mut preview =
-        Preview { clearing, data, files, has_copy: role.is_some(), risks: Vec::new() };
+        Preview { clearing, data, files, retained, has_copy: role.is_some(), risks: Vec::new() };
     preview.risks = preview.find_risks(has_kept_rows, known.unwrap_or_default());
     Ok(Some(preview))
 }
@@ -180,6 +186,7 @@ pub async fn preview(
 impl Preview {
     /// Returns the deletion of the objects that a copy no longer uses, if there are any.
     pub(super) fn of_kept_objects(mut clearing: Clearing, mut data: WorkloadData) -> Option<Self> {
+        let retained = take_retained(&mut data);
         data.objects.retain(is_kept);
         // The agent deletes Secrets by itself, once no data needs them.
         let named = data.objects.iter().filter(|object| object.kind != "Secret");
@@ -187,7 +194,8 @@ impl Preview {
 
         let Clearing { workload, cluster, .. } = clearing.clone();
         let risks = vec![Risk::KeptObjects { workload, cluster, objects: data.objects.clone() }];
-        let preview = Self { clearing, data: Some(data), files: None, has_copy: true, risks };
+        let preview =
+            Self { clearing, data: Some(data), files: None, retained, has_copy: true, risks };
         // Without names, the order would be for everything.
         (!preview.objects().is_empty()).then_some(preview)
     }
@@ -256,19 +264,25 @@ pub async fn submit(
         client.write(about, Command::DiscardFiles { workload, cluster, what }).await?;
     }
 
+    let mut retained = preview.retained.clone();
     for _ in 0..MAX_POLLS {
-        if is_gone(client, preview).await && are_files_gone(client, preview).await {
-            return Ok(Outcome::Gone);
+        if is_gone(client, preview, &mut retained).await && are_files_gone(client, preview).await {
+            return Ok(Outcome::Gone(retained));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     Ok(Outcome::Begun)
 }
 
-/// Signs an order, and sends it to the agent. Does not wait until the data is gone. If no answer
-/// arrives, the outcome is unknown, because the agent may carry the order out nevertheless.
+/// Writes an order into the log, and sends it to the agent. Does not wait until the data is gone. If
+/// no answer arrives, the outcome is unknown, because the agent may carry the order out nevertheless.
 pub(crate) async fn send(client: &Client, order: Clearing) -> Result<(), Failure> {
     let (workload, cluster) = (order.workload.clone(), order.cluster.clone());
+    if client.has_format(RECORDED_CLEARINGS).await? {
+        let about = t!("about-clear", workload = workload.as_str(), cluster = cluster.as_str());
+        client.write(about, Command::DeleteData(order.clone())).await?;
+    }
+
     let unanswered = |reason: &str| {
         Failure::new(t!("clear-unanswered", cluster = cluster.as_str(), reason = reason))
             .remedy(t!("clear-look", workload = workload.as_str()))
@@ -317,16 +331,18 @@ fn needs_data(role: CopyRole, replication: Option<&Replication>) -> bool {
 }
 
 /// Returns true if the data is gone. A standby gets a new database at once, so there it is enough
-/// that the agent no longer reports a failure.
-async fn is_gone(client: &Client, preview: &Preview) -> bool {
+/// that the agent no longer reports a failure. Adds the volumes that turn out to stay.
+async fn is_gone(client: &Client, preview: &Preview, retained: &mut BTreeSet<String>) -> bool {
     if preview.data.is_none() {
         return true;
     }
 
     let Clearing { workload, cluster, .. } = &preview.clearing;
+    let mut found = at(client, workload, cluster).await;
+    retained.extend(found.iter_mut().flatten().flat_map(take_retained));
+
     if !preview.objects().is_empty() {
         let is_named = |object: &DataObject| preview.objects().contains(&object.id());
-        let found = at(client, workload, cluster).await;
         return found.is_ok_and(|data| !data.iter().flat_map(|data| &data.objects).any(is_named));
     }
 
@@ -340,7 +356,22 @@ async fn is_gone(client: &Client, preview: &Preview) -> bool {
     {
         return true;
     }
-    at(client, workload, cluster).await == Ok(None)
+    found == Ok(None)
+}
+
+/// Takes out the volumes that no order deletes, and returns their names.
+fn take_retained(data: &mut WorkloadData) -> BTreeSet<String> {
+    data.objects.extract_if(.., |object| object.is_retained()).map(|object| object.name).collect()
+}
+
+/// Describes that a cluster has no data left, or which volumes its storage still has.
+#[must_use]
+pub fn done_text(workload: &str, cluster: &ClusterName, retained: &BTreeSet<String>) -> String {
+    let cluster = cluster.as_str();
+    if retained.is_empty() {
+        return t!("clear-done", workload = workload, cluster = cluster);
+    }
+    t!("clear-retained", workload = workload, cluster = cluster, volumes = listed(retained))
 }
 
 fn in_use(workload: &WorkloadName, cluster: &ClusterName, role: CopyRole, files: Files) -> Failure {

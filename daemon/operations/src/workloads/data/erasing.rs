@@ -1,6 +1,7 @@
 //! Deletes the kept data of a workload on all clusters. [`preview`] finds it, and
 //! [`clearing::submit`] deletes it on each cluster.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use verbund_agent_core::{Clearing, DataObject};
@@ -119,12 +120,15 @@ pub async fn preview(client: &Client, workload: &WorkloadName) -> Result<Preview
     Ok(Preview { clusters, unknown, former })
 }
 
+/// The clusters where data was deleted, each with the volumes that its storage still has.
+pub type Cleared = BTreeMap<ClusterName, BTreeSet<String>>;
+
 /// Waits until a workload that was just deleted has stopped, and deletes its data. Returns the
 /// clusters that had some. Fails unless all of it is gone.
 pub(crate) async fn after_deletion(
     client: &Client,
     workload: &WorkloadName,
-) -> Result<Vec<ClusterName>, Failure> {
+) -> Result<Cleared, Failure> {
     let mut polls = 0..MAX_POLLS;
     while !has_stopped(client, workload).await? {
         if polls.next().is_none() {
@@ -133,7 +137,7 @@ pub(crate) async fn after_deletion(
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 
-    let (mut cleared, mut attempts) = (Vec::new(), 1..MAX_ATTEMPTS);
+    let (mut cleared, mut attempts) = (Cleared::new(), 1..MAX_ATTEMPTS);
     loop {
         match clear_all(client, workload, &mut cleared).await {
             Ok(()) => return Ok(cleared),
@@ -149,7 +153,7 @@ pub(crate) async fn after_deletion(
 async fn clear_all(
     client: &Client,
     workload: &WorkloadName,
-    cleared: &mut Vec<ClusterName>,
+    cleared: &mut Cleared,
 ) -> Result<(), Failure> {
     // The check follows the preview, so that no order has the epoch of a later workload.
     let preview = preview(client, workload).await?;
@@ -161,7 +165,9 @@ async fn clear_all(
     let (mut left, mut refusal) = (preview.unknown_lines(), None);
     for one in &preview.clusters {
         match clearing::submit(client, one, &[Loss::DataLoss]).await.map_err(Failure::from) {
-            Ok(Outcome::Gone) => cleared.push(one.cluster().clone()),
+            Ok(Outcome::Gone(retained)) => {
+                cleared.entry(one.cluster().clone()).or_default().extend(retained);
+            }
             Ok(Outcome::Begun) => left.push(t!("erase-begun", cluster = one.cluster().as_str())),
             Err(failure) if failure.exit() == Exit::Unknown => {
                 left.push(failure.problem().to_owned());

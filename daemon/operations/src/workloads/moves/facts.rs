@@ -21,6 +21,7 @@ use crate::workloads::database::{self, Successor};
 use crate::workloads::files::overview::{self, Volume};
 use crate::workloads::files::{self, Arrived};
 use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::suspect::Suspicion;
 use crate::workloads::volumes::Moving;
 use crate::workloads::{rollout, why};
 
@@ -31,6 +32,7 @@ pub(super) struct Facts {
     pub replication: Option<Replication>,
     pub copy: Option<DataCopy>,
     pub arrived: Arrived,
+    pub suspicion: Option<Suspicion>,
     // `Facts::plan` sets the rest.
     pub plan: Option<DryRun>,
     pub after: Option<Placement>,
@@ -57,6 +59,8 @@ impl Facts {
         let arrived =
             Arrived::read(client, before.workload.spec.copied().map(|data| (name, data))).await?;
 
+        let suspicion = Suspicion::read(client, name, replication.as_ref(), copy.as_ref()).await?;
+
         let mut running = Vec::new();
         for copy in before.active_copies() {
             if may_run(client, copy).await? {
@@ -72,6 +76,7 @@ impl Facts {
             replication,
             copy,
             arrived,
+            suspicion,
             plan,
             after,
             destination,

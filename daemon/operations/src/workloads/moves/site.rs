@@ -227,6 +227,8 @@ impl Preview {
             Risk::NoStandby(_) => None,
             // The rest is translated, and depends on which agents answer.
             Risk::MissingVolumes(volumes) => Some(volumes.objects.clone()),
+            // The standby may report its time meanwhile.
+            Risk::SuspectData(suspicion) => Some(suspicion.site.to_string()),
             Risk::MissingFiles(_) => Some(format!("{risk:?}")),
             _ => risk.loss().map(|_| format!("{risk:?}")),
         });

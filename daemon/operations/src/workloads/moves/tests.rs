@@ -41,6 +41,7 @@ fn facts() -> Facts {
         breaches: Vec::new(),
         volumes: Moving::default(),
         copy: None,
+        suspicion: None,
         arrived: Default::default(),
         kept: Vec::new(),
         not_ready: None,

@@ -172,6 +172,11 @@ impl Needs {
         Ok(Self::deserialize(&workload.spec)?)
     }
 
+    #[must_use]
+    pub const fn has_data(&self) -> bool {
+        self.data.is_some()
+    }
+
     /// Returns the secrets that a site must open to run the workload.
     pub fn sealed(&self) -> impl Iterator<Item = &SecretName> {
         self.secrets.iter().chain(&self.sealed_manifests)

@@ -23,6 +23,7 @@ use crate::cache::lists::Lists;
 use crate::workloads::files::Arrived;
 use crate::workloads::files::overview::{Volume, WITH_STATUS, volumes};
 use crate::workloads::silence::Silences;
+use crate::workloads::suspect::Suspects;
 use crate::workloads::{bundle, placing, plan, secret};
 
 /// The fields of a workload that the checks on the state need. It has no manifests, because these
@@ -103,6 +104,7 @@ pub struct Facts {
     pub checks: BTreeMap<WorkloadName, Arc<DatabaseCheck>>,
     pub data_copies: BTreeMap<WorkloadName, Arc<DataCopy>>,
     pub arrived: Arrived,
+    pub suspects: Suspects,
     /// The workloads that were read with their manifests.
     pub documents: BTreeMap<WorkloadName, Arc<Workload>>,
     pub zones: BTreeMap<HostName, Arc<DnsZone>>,
@@ -122,6 +124,9 @@ impl Facts {
         let placements = placements.into_iter().map(|one| (one.workload.clone(), one)).collect();
         let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
 
+        if workloads.iter().any(|workload| workload.data.is_some()) {
+            facts.suspects = Suspects::read(lists).await?;
+        }
         if workloads.iter().any(Outline::has_database) {
             facts.replications =
                 by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;

@@ -23,6 +23,7 @@ use super::log::{By, Log, Org, SITES, WORKLOAD};
 use super::name;
 use crate::agents::desired::Copies;
 use crate::agents::secrets::SecretOpener;
+use crate::enforced::Excluded;
 
 /// A mistake of an agent that the checker must find.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +72,8 @@ impl Agent {
     fn desired(&mut self, log: &Log) -> Desired {
         let cluster = &log.state.cluster(&name(SITES[self.number])).unwrap().value;
         let known = self.cluster.namespace.iter().map(|_| name(WORKLOAD)).collect();
-        let desired = self.copies.desired(&log.state, cluster, &known, &OPENER);
+        let desired =
+            self.copies.desired(&log.state, &Excluded::default(), cluster, &known, &OPENER);
 
         let sent = self.sent.replace((log.state.clone(), known.clone(), desired.clone()));
         if let Some((state, mut names, sent)) = sent.filter(|(_, names, _)| *names == known) {
@@ -108,8 +110,14 @@ impl Agent {
             order: order.as_ref(),
         };
         let right = Right::Held { generation: desired.lease.unwrap().generation };
-        let given =
-            Given { right, quiet: u64::MAX, floor: 0, federation: Some(membership(log)), now: 0 };
+        let given = Given {
+            is_barred: false,
+            right,
+            quiet: u64::MAX,
+            floor: 0,
+            federation: Some(membership(log)),
+            now: 0,
+        };
 
         let index = log.state.applied().index;
         if self.misbehave(copy, &context, log) {
@@ -143,8 +151,16 @@ impl Agent {
                 log.submit(by, Command::Receipt { cluster, workload, epoch }).unwrap();
             }
             Act::ReportStored { objects } => {
-                log.submit(by, Command::ReportStored(StoredReport { cluster, workload, objects }))
-                    .unwrap();
+                log.submit(
+                    by,
+                    Command::ReportStored(StoredReport {
+                        cluster,
+                        workload,
+                        objects,
+                        retained: Vec::new(),
+                    }),
+                )
+                .unwrap();
             }
             other => assert!(other.is_report(), "the model cannot carry out {other:?}"),
         }

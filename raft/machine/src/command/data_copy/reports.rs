@@ -19,6 +19,10 @@ impl CommandContext<'_> {
         name: &WorkloadName,
         report: &DataReport,
     ) -> Decision {
+        if let DataReport::CutOff { at } = report {
+            return self.report_cut_off(cluster, name, *at);
+        }
+
         let spec = &self.existing::<Workload>(name)?.value.spec;
         let (rpo, format) = (spec.rpo, self.state.format());
         let stop_budget = Millis::from(spec.stop_budget);
@@ -32,7 +36,8 @@ impl CommandContext<'_> {
         };
 
         let mut copy = held.value.clone();
-        let is_source = copy.source == *cluster;
+        // A suspect source can neither replace the standby's Secrets nor take them away.
+        let is_source = copy.source == *cluster && !self.state.index.inventory.is_suspect(cluster);
         let limit = Millis::from(move_limit(rpo, format)) * 1_000;
         let oldest = self.now.saturating_sub(stop_budget + limit);
         let is_moving = is_moving(&copy, &placement.value, oldest);

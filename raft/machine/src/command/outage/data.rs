@@ -4,6 +4,7 @@ use verbund_model::resource::{DatabaseCheck, Lag, Missing, Outage, Replication, 
 
 use super::{Transition, active, same};
 use crate::command_context::CommandContext;
+use crate::format::SUSPECT_DATA;
 
 impl CommandContext<'_> {
     pub(super) fn note_missing_data(&self, outage: &mut Outage, transition: &Transition<'_>) {
@@ -20,6 +21,13 @@ impl CommandContext<'_> {
         if let Some(gap) = gap.filter(|gap| gap.until == self.now) {
             let files = gap.since.map_or(Missing::Unknown, Missing::Since);
             outage.files = Some(worse(outage.files, files));
+        }
+
+        // An intruder may have changed or deleted anything that was copied.
+        if self.state.format() >= SUSPECT_DATA && self.state.is_at_excluded_site(&outage.cluster) {
+            for part in [&mut outage.rows, &mut outage.files] {
+                *part = part.map(|_| Missing::Unknown);
+            }
         }
 
         let local = self.state.tables.last_places.get(name).map(|last| &last.with_local_claims);

@@ -1,0 +1,67 @@
+//! Finds the secrets with which an excluded site could connect to a database.
+//!
+//! PostgreSQL cannot tell such a connection from that of a standby or of the application. So the
+//! port for other sites stays closed until the owner has replaced them.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::passwords;
+use crate::desired::{DesiredCopy, DesiredRole, DesiredSecret};
+
+/// Returns the names of the Secrets with the CA or a password of a copy's database that an excluded
+/// site knows.
+#[must_use]
+pub fn exposed_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
+    let exposed = &copy.distrust.exposed;
+    let Some(wanted) = copy.database.as_ref().filter(|_| !exposed.is_empty()) else {
+        return BTreeSet::new();
+    };
+
+    let plain: Vec<Value> = copy.manifests.iter().map(|one| one.to_value()).collect();
+    let sealed: Vec<(&DesiredSecret, Vec<Value>)> =
+        copy.sealed_manifests.iter().map(|secret| (secret, bodies(secret))).collect();
+    let all = plain.iter().chain(sealed.iter().flat_map(|(_, bodies)| bodies));
+
+    let mut credentials = passwords::secrets(all);
+    credentials.extend(["app", "superuser"].map(|user| format!("{}-{user}", wanted.data.postgres)));
+    credentials.extend(wanted.data.authority().map(|name| name.to_string()));
+
+    let is_exposed = |secret: &DesiredSecret| exposed.contains(&secret.name);
+    let in_sealed = sealed.iter().filter(|(secret, _)| is_exposed(secret)).flat_map(|(_, all)| all);
+    let in_bundle = plain.iter().filter(|_| copy.bundle().is_some_and(is_exposed));
+    let whole = copy.secrets.iter().filter(|secret| is_exposed(secret));
+
+    let known: BTreeSet<&str> = (in_sealed.chain(in_bundle).filter_map(name_of_credential))
+        .chain(whole.map(|secret| secret.name.as_str()))
+        .collect();
+    credentials.retain(|name| known.contains(name.as_str()) || copy.distrust.exposes_copied(name));
+    credentials
+}
+
+/// Returns the reason if a standby cannot connect to the primary, because its port is closed.
+pub(crate) fn awaited_credentials(copy: &DesiredCopy) -> Option<String> {
+    let log = copy.database.as_ref()?.replication.as_ref()?;
+    log.detached().filter(|_| copy.role == DesiredRole::Standby)?;
+
+    let names = Vec::from_iter(exposed_credentials(copy));
+    (!names.is_empty()).then(|| {
+        format!(
+            "the primary accepts no standby while an excluded site knows {}; replace them, see \"verbund describe exclusion\"",
+            names.join(", ")
+        )
+    })
+}
+
+fn bodies(secret: &DesiredSecret) -> Vec<Value> {
+    secret.manifests().unwrap_or_default().iter().map(|(_, one)| one.to_value()).collect()
+}
+
+/// Returns the name of a Secret that has a password or the key of a CA. Its other values may be
+/// sealed separately, and never change.
+fn name_of_credential(body: &Value) -> Option<&str> {
+    let has = |key: &str| ["data", "stringData"].iter().any(|field| body[field][key].is_string());
+    let is_credential = body["kind"] == "Secret" && (has("password") || has("ca.key"));
+    body["metadata"]["name"].as_str().filter(|_| is_credential)
+}

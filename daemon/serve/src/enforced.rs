@@ -1,0 +1,37 @@
+//! The sites that this node treats as excluded (I7).
+
+use std::collections::BTreeSet;
+
+use verbund_machine::State;
+use verbund_model::{ClusterName, SiteName};
+use verbund_node::NodeHandle;
+
+/// The sites that this node's directives exclude. The log may not have recorded them yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Excluded(BTreeSet<SiteName>);
+
+impl Excluded {
+    pub fn at(node: &NodeHandle) -> Self {
+        Self(node.distrusted_sites())
+    }
+
+    pub fn has_site(&self, state: &State, site: &SiteName) -> bool {
+        self.0.contains(site) || state.is_excluded_site(site)
+    }
+
+    pub fn has_cluster(&self, state: &State, cluster: &ClusterName) -> bool {
+        state.cluster(cluster).is_some_and(|held| self.has_site(state, &held.value.site))
+    }
+
+    /// Returns true if the log lacks the exclusion of one of its sites.
+    pub fn is_ahead_of(&self, state: &State) -> bool {
+        self.0.iter().any(|site| state.site(site).is_some() && !state.is_excluded_site(site))
+    }
+}
+
+#[cfg(test)]
+impl FromIterator<SiteName> for Excluded {
+    fn from_iter<T: IntoIterator<Item = SiteName>>(sites: T) -> Self {
+        Self(sites.into_iter().collect())
+    }
+}
