@@ -25,7 +25,7 @@ Test
   make e2e WHAT=...     run end-to-end suites; SHORT=1 runs their short forms; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
                         ACCESS=open or need-to-know sets the mode of all runs
-  make chaos-controls   check that make chaos finds ten bugs that are put in on purpose (root)
+  make chaos-controls   check that make chaos finds eleven bugs that are put in on purpose (root)
   make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
   make chaos-application
                         run them and the events of nodes against a real application (root); SEEDS=1,2 APP=dovecot|mediawiki|openldap
@@ -57,6 +57,8 @@ For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can nam
   data-controls  a build without the protections loses rows in the cases of data that test them (root)
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
                  with snapshots: APPS=wordpress,openldap,databases,outside-database,workplace CYCLES=100; ONLY=first; ONLY=large-move GIB=1,10 (allow 55 GiB of disk)
+  exclusion      no data passes after an exclusion or a suspension, and nothing starts on it without its owner (root); ONLY=source,standby
+                 CONTROL=1 checks that the previous release fails
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   nodes          a node is drained, rebooted, lost, replaced or upgraded: the outage with and without Verbund (root); ONLY=drain,death
   outages        the report on an outage agrees with the pause in a container's writes (root); TIMINGS=quick
@@ -73,13 +75,14 @@ For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can nam
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root); PARTS=image
 endef
-e2e_names = long data data-controls applications fencing nodes outages pilot pipeline restarts update rules charts clients portal sign-in tools packages
+e2e_names = long data data-controls applications exclusion fencing nodes outages pilot pipeline restarts update rules charts clients portal sign-in tools packages
 
 # The options of each short form. A suite without options is short anyway.
 short_long = ONLY='daemon_that_stays_away_counts_as_lost restart_moves_no_workload isolated_site_keeps_only_parallel_workloads'
 short_data = ONLY=link-cut,without-rule2 RUNS=1
 short_data-controls = ONLY=unsafe-role
 short_applications = APPS=dovecot ONLY=failovers,file-deleted RUNS=1
+short_exclusion = ONLY=source
 short_fencing = RUNS=2
 short_nodes = ONLY=drain
 short_outages = TIMINGS=quick
@@ -293,6 +296,9 @@ test-applications: application-programs
 
 chaos-application: application-programs storage
 	$(test_applications) --apps $(or $(APP),dovecot) --seeds $(seeds)
+
+test-exclusion: application-programs storage
+	$(if $(CONTROL),VERBUND_BIN=$$(.ci/install/old-release)) $(e2e) exclusion $(databases) $(ONLY:%=--only %) $(if $(CONTROL),--control)
 
 test-fencing: kubernetes
 	$(with_e2e)

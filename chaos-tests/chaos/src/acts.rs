@@ -14,6 +14,7 @@ use verbund_kit::placements::Placed;
 use verbund_testbed::run;
 use verbund_tls::LiveIdentity;
 
+use crate::check::suspect::Suspect;
 use crate::desk::{COORDINATOR, OWNER};
 use crate::machine::API;
 use crate::schedule::{Act, SiteNumber};
@@ -31,8 +32,21 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
     };
 
     match act {
-        Act::Suspend(site) => as_coordinator(format!("suspend site s{site} --reason chaos --yes")),
-        Act::Resume(site) => as_coordinator(format!("resume site s{site}")),
+        Act::Suspend(site) => {
+            let suspect = Suspect::plant(world, site)?;
+            as_coordinator(format!("suspend site s{site} --reason chaos --yes"))?;
+            world.suspended = Some(suspect);
+            Ok(())
+        }
+        Act::Resume(site) => {
+            if let Some(suspect) = &world.suspended {
+                suspect.expect_waiting(world)?;
+                suspect.delete(world)?;
+            }
+            as_coordinator(format!("resume site s{site}"))?;
+            world.suspended = None;
+            Ok(())
+        }
         Act::Timings(millis) => {
             as_coordinator(format!("federation set-timings --returned-after {millis}ms --yes"))
         }
@@ -177,6 +191,7 @@ fn leave(world: &mut World, site: SiteNumber) -> Result<()> {
 /// Excludes a site. Fails if somebody with its certificate can still watch or read at another site
 /// (I7).
 fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
+    world.excluded = Some(Suspect::plant(world, site)?);
     let (theirs, at) = (world.desk.endpoint(world.first_node(site)?)?, world.first_node(1)?);
     let ours = world.desk.endpoint(at)?;
     let (identity, mut watch) = world.runtime.block_on(async {

@@ -4,3 +4,4 @@ pub mod claims;
 pub mod healing;
 pub mod majority;
 pub mod safety;
+pub mod suspect;

@@ -177,6 +177,12 @@ impl Run {
         }
 
         self.owners.set(self.calm_task.clone());
+        if let Some(suspect) = self.world.excluded.take() {
+            self.faults.revive(&mut self.world)?;
+            suspect.decide(&self.world)?;
+            suspect.delete(&self.world)?;
+        }
+
         let healed =
             healing::wait(&mut self.world, &mut self.faults, &self.owners, self.calm_since);
         // Two copies are worse than none, so they are reported first.

@@ -18,6 +18,7 @@ use verbund_model::resource::Millis;
 use verbund_testbed::{Space, Testbed, WAIT_TIMEOUT, until_blocking};
 
 pub use self::setup::document;
+use crate::check::suspect::Suspect;
 use crate::desk::Desk;
 use crate::load::{self, History, Load, TRY};
 use crate::machine::{METRICS, Machine};
@@ -73,6 +74,9 @@ pub struct World {
     pub shop: Option<Shop>,
     /// Until the federation has healed.
     pub release: Option<Release>,
+    /// The workloads at a suspended site, and at an excluded one until the next healing.
+    pub suspended: Option<Suspect>,
+    pub excluded: Option<Suspect>,
     pub record: Record,
     has_delay: bool,
     shim_library: PathBuf,

@@ -28,10 +28,3 @@ impl Excluded {
         self.0.iter().any(|site| state.site(site).is_some() && !state.is_excluded_site(site))
     }
 }
-
-#[cfg(test)]
-impl FromIterator<SiteName> for Excluded {
-    fn from_iter<T: IntoIterator<Item = SiteName>>(sites: T) -> Self {
-        Self(sites.into_iter().collect())
-    }
-}

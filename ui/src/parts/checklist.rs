@@ -77,6 +77,7 @@ fn page(what: &What) -> Option<String> {
     Some(match what {
         What::Copy { workload, .. }
         | What::Place { workload, .. }
+        | What::SuspectData(workload)
         | What::Orphan { workload, .. }
         | What::Standby { workload, .. }
         | What::Files { workload, .. } => path("/workloads", workload.as_str()),

@@ -29,3 +29,31 @@ pub(super) fn without_distrust(copy: &mut Arc<DesiredCopy>) {
         log.volumes.values_mut().for_each(|address| *address = None);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn previous_agent_loses_the_addresses_of_a_distrusted_source() {
+        let database = |host: &str| json!({ "address": format!("{host}:5432"), "completeUntil": 1, "kept": false });
+        let replication = json!({ "workload": "w", "primary": "a", "epoch": 1, "serving": true, "standby": "b",
+            "state": "current", "round": 1, "began": 1, "lineage": 1, "token": null, "lossAccepted": null,
+            "copies": { "a": database("192.0.2.1"), "b": database("192.0.2.2") } });
+        let copy = json!({ "workload": "w", "organisation": "o", "epoch": 0, "role": "standby",
+            "mode": { "exclusive": { "fence": "data" } }, "generation": 0, "stopBudget": 1, "manifests": [],
+            "amounts": {}, "excluded": [],
+            "database": { "data": { "postgres": "db" }, "synchronous": true, "replication": replication,
+                "measuring": { "check": null, "standbyHasLease": true } },
+            "distrust": { "clusters": ["a"], "source": "a", "hasExcludedStandby": false, "exposed": [], "awaitsCutOff": true } });
+
+        let mut copy = Arc::new(serde_json::from_value(copy).unwrap());
+        without_distrust(&mut copy);
+
+        let sent = serde_json::to_string(&*copy).unwrap();
+        assert!(!sent.contains("192.0.2.1") && sent.contains("192.0.2.2"), "{sent}");
+        assert!(!sent.contains(r#""distrust":"#), "{sent}");
+    }
+}

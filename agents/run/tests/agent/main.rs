@@ -4,6 +4,7 @@
 
 mod agent;
 mod desk;
+mod distrust;
 mod load;
 mod quiet;
 mod recoveries;

@@ -47,6 +47,8 @@ impl World {
             orders: Vec::new(),
             shop: None,
             release: None,
+            suspended: None,
+            excluded: None,
             record: Record::default(),
             has_delay: schedule.delay,
             shim_library,

@@ -4,8 +4,10 @@
 use std::sync::Arc;
 
 use verbund_control::{Controller, LocalObservations, Port as _};
+use verbund_identity::Directive;
 use verbund_lease::{Expiry, ExpiryReport, Generation, MembershipId};
-use verbund_model::resource::{SignedFinding, VoterFinding};
+use verbund_model::Command;
+use verbund_model::resource::{SignedDirective, SignedFinding, VoterFinding};
 
 use crate::leader::{Leader, Voters};
 use crate::scenario::{Scenario, ended, unreachable};
@@ -72,4 +74,37 @@ async fn generation_of_a_lost_site_is_not_replaced() {
     let mut scenario = Scenario::new();
     scenario.find(&unreachable("site-b", 0));
     assert_eq!(after_a_round(scenario, &[(2, 0)]).await, (1, true));
+}
+
+/// The same voters, which also enforce an exclusion that the log does not have yet.
+struct Enforcing(Refusals, SignedDirective);
+
+impl Voters for Enforcing {
+    fn observe(&self, observations: &mut LocalObservations) {
+        self.0.observe(observations);
+        observations.directives.insert(Directive::hash_of(&self.1), self.1.clone());
+    }
+
+    fn confirm(&self, finding: &VoterFinding, scenario: &Scenario) -> Vec<SignedFinding> {
+        self.0.confirm(finding, scenario)
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn lease_ends_only_after_the_log_has_the_exclusion() {
+    let scenario = Scenario::new();
+    let sign = |voter| scenario.signed(&ended("c-site-b", 1), voter, scenario.membership());
+    let refusals = Refusals([0, 2].map(sign).into());
+    let Command::RecordDirective { directive } = crate::exclusion(&scenario, "site-b") else {
+        unreachable!()
+    };
+    let hash = Directive::hash_of(&directive);
+    let leader = Leader::new(scenario, Enforcing(refusals, directive));
+    let mut controller = Controller::new(Arc::clone(&leader));
+    let is_open = || leader.state().lease(&name("c-site-b")).unwrap().value.open;
+
+    controller.round().await;
+    assert!(leader.state().directive(&hash).is_some() && is_open());
+    controller.round().await;
+    assert!(!is_open());
 }

@@ -199,6 +199,18 @@ async fn addresses_stay_between_two_copies() {
 
 #[tokio::test]
 #[ignore = "system: make test-system"]
+async fn addresses_of_an_excluded_site_do_not_stay() {
+    let named = Named::with("");
+    let mut sender = Sender::new(&named, "fach");
+    sender.publish(6, &[MITTE]).await;
+
+    // Without a quorum, the state is still the same.
+    sender.round(stamp(6), Some(Entry { withdraws: true, ..entry(6, &[]) })).await;
+    assert_eq!(named.addresses("fach"), [""; 0]);
+}
+
+#[tokio::test]
+#[ignore = "system: make test-system"]
 async fn removed_name_is_not_created_again_by_a_late_sender() {
     let named = Named::with("fach MX 10 mail.other.example.");
     let (mut sender, mut late) = (Sender::new(&named, "fach"), Sender::new(&named, "fach"));

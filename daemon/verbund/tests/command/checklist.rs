@@ -13,7 +13,7 @@ use crate::sites::{admit, new_site, request_of};
 use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster, workload};
 
 #[track_caller]
-fn has(said: &Said, parts: &[&str]) {
+pub fn has(said: &Said, parts: &[&str]) {
     assert!(parts.iter().all(|part| said.all().contains(part)), "{parts:?}: {}", said.all());
 }
 
@@ -21,7 +21,7 @@ fn write(scene: &Scene, name: &str, content: &str) {
     std::fs::write(scene.cli.path(name), content).unwrap();
 }
 
-fn open(scene: &Scene, number: u64) -> Vec<Value> {
+pub fn open(scene: &Scene, number: u64) -> Vec<Value> {
     let said = scene.run("one", &format!("describe exclusion {number} -o json"));
     let items = said.json()["exclusions"][0]["open"].as_array().unwrap().clone();
     assert_eq!(said.code, if items.is_empty() { 0 } else { 4 });
@@ -50,7 +50,7 @@ fn paste(scene: &Scene, context: &str, line: &str) -> Said {
 }
 
 /// Lets the owner of an item run its commands, as her checklist prints them.
-fn work_on(scene: &Scene, number: u64, item: &Value) {
+pub fn work_on(scene: &Scene, number: u64, item: &Value) {
     let context = match item["owner"].as_str() {
         None => "one",
         Some("dataport") => "anna",
@@ -140,7 +140,7 @@ fn password(scene: &Scene) -> String {
 }
 
 /// Returns what the first signer and the submitter read.
-fn exclude(scene: &Scene, member: &str) -> (Said, Said) {
+pub fn exclude(scene: &Scene, member: &str) -> (Said, Said) {
     let file = format!("{}.json", member.replace(' ', "-"));
     let exclude = format!("exclude {member} --reason copied --file-only --out {file} --yes");
     let preview = scene.run("one", &exclude).expect(8);

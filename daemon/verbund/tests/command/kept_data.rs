@@ -41,6 +41,8 @@ fn claims_are_gone_only_after_the_order() {
 
     scene.run("anna", "delete workload fach --accept data-loss --yes").expect(0);
     assert!(claims(&nord).is_empty());
+    let is_order = |line: &str| line.contains("anna") && line.contains("ordered the deletion");
+    scene.until("audit list", |said| said.out.lines().any(is_order));
 
     let said = scene.run("anna", "delete data fach --yes").expect(0);
     assert!(said.err.contains("has no kept data"), "{}", said.all());

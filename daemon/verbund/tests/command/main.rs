@@ -52,6 +52,7 @@ mod sites;
 mod stalls;
 mod standby;
 mod starting_empty;
+mod suspect_data;
 mod two_clusters;
 mod units;
 mod volumes;

@@ -232,3 +232,26 @@ fn unusable_key_file_is_reported_before_the_start() {
         );
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "system: make test-system"]
+async fn names_leave_an_excluded_site_without_a_quorum() {
+    let (named, ports) = (Named::at(port(), ""), [port(), port(), port()]);
+    let mut federation = federation(&named, ports).await;
+    let operator = Operator::new(&federation, "operator", 0).await.unwrap();
+    let hosts = ["portal.dvc.example", "portal.amt.example"];
+    let mut portal = workload("portal", Mode::Parallel { copies: 3 }, &hosts);
+    portal.spec.standby = None;
+    operator.apply(&federation, 0, &[portal]).await.unwrap();
+
+    let leads_to = |sites: &[usize]| {
+        let wanted: Vec<String> = sites.iter().copied().map(ingress).collect();
+        addresses(ports[0], hosts[0]) == wanted && addresses(named.port, hosts[1]) == wanted
+    };
+    until_true("the names did not lead to all copies", || leads_to(&[0, 1, 2]));
+
+    let (_, file) = federation.draw_up(2, &["--accept", "quorum-loss"]).unwrap();
+    federation.sites[1].kill().unwrap();
+    federation.hand_in(0, &file, "1s").unwrap();
+    until_true("a name still led to the excluded site", || leads_to(&[0, 1]));
+}

@@ -35,7 +35,7 @@ pub fn with(data: Data) -> WorkloadSpec {
     WorkloadSpec { data: Some(data), ..with_files() }
 }
 
-fn with_secret() -> WorkloadSpec {
+pub fn with_secret() -> WorkloadSpec {
     with(Data { secrets: ["cloud.example-tls".into()].into(), ..Data::default() })
 }
 
@@ -121,7 +121,7 @@ impl Scene {
         until
     }
 
-    fn seal(&mut self, from: &str, revision: u64, sites: &[&str]) -> bool {
+    pub fn seal(&mut self, from: &str, revision: u64, sites: &[&str]) -> bool {
         let report = DataReport::Secret {
             epoch: self.data().epoch,
             name: "cloud.example-tls".into(),

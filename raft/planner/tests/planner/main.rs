@@ -9,3 +9,4 @@ mod golden;
 mod large_federation;
 mod properties;
 mod support;
+mod suspect;

@@ -1,6 +1,7 @@
 //! Files and Secrets are copied to the standby (architecture/files.md).
 
 mod config_maps;
+mod distrusted;
 mod snapshots;
 mod users;
 

@@ -1,6 +1,7 @@
 //! A database follows the log: what its `Cluster` contains, when it stops, and when it is deleted.
 
 mod backups;
+mod distrusted;
 mod forgotten;
 mod planned_move;
 mod stuck;

@@ -6,6 +6,7 @@ mod applications;
 mod charts;
 mod data;
 mod demo;
+mod exclusion;
 mod failover;
 mod fencing;
 mod manual;
@@ -37,6 +38,7 @@ const NAME: &str = "verbund-e2e";
 enum Scenario {
     Data(data::Options),
     Applications(applications::Options),
+    Exclusion(exclusion::Options),
     Fencing(fencing::Options),
     Nodes(nodes::Options),
     Outages(outages::Options),
@@ -71,6 +73,7 @@ async fn run(scenario: &Scenario) -> Result<()> {
     let work = match scenario {
         Scenario::Data(options) => data::run(options).boxed_local(),
         Scenario::Applications(options) => applications::run(options).boxed_local(),
+        Scenario::Exclusion(options) => exclusion::run(options).boxed_local(),
         Scenario::Fencing(options) => fencing::run(options).boxed_local(),
         Scenario::Nodes(options) => nodes::run(options).boxed_local(),
         Scenario::Outages(options) => outages::run(options).boxed_local(),

@@ -198,7 +198,11 @@ impl Agent {
         if !is_gone(copy) {
             order.objects = kept.iter().map(DataObject::id).collect();
         }
-        log.authorise(org, self.number, &Question::Clear(order.clone())).ok()?;
+
+        let (question, mut recorded) = (Question::Clear(order.clone()), log.clone());
+        assert!(log.authorise(org, self.number, &question).is_err(), "the log lacks the order");
+        recorded.submit(By::User(org), Command::DeleteData(order.clone())).ok()?;
+        recorded.authorise(org, self.number, &question).ok()?;
 
         if self.flaw != Some(Flaw::ForgetsOrders) {
             self.delete(stock.deletions(&order).unwrap());

@@ -1,0 +1,141 @@
+//! A database exchanges no rows with an excluded or suspended site (I7).
+
+use verbund_model::resource::DataReport;
+
+use super::*;
+use crate::desired::SecretText;
+use crate::distrust::Distrust;
+use crate::postgres::exposed_credentials;
+
+fn distrusting_beta() -> Distrust {
+    let (clusters, source) = ([cluster("beta")].into(), Some(cluster("beta")));
+    Distrust { clusters, source, ..Distrust::default() }
+}
+
+fn cut_off_standby() -> Site {
+    let mut site = Site::standby();
+    assert!(!site.pods().is_empty());
+    (site.copy.distrust, site.given.now) = (distrusting_beta(), 500);
+    site.run();
+    site
+}
+
+fn promoted_log() -> Replication {
+    Replication { epoch: 2, serving: false, lineage: 20, standby: None, ..log("alpha", "beta") }
+}
+
+#[test]
+fn standby_stops_and_keeps_its_database() {
+    let mut site = cut_off_standby();
+    assert!(site.pods().is_empty() && site.live().is_some());
+
+    // The source's own reports may claim that this database is outdated.
+    site.follow(DesiredRole::Standby, 0, failed_over(true, DatabaseCopy::default()));
+    assert!(site.pods().is_empty() && site.live().is_some());
+}
+
+#[test]
+fn standby_reports_the_first_time_at_which_nothing_ran() {
+    let mut site = cut_off_standby();
+    (site.copy.distrust.awaits_cut_off, site.given.now) = (true, 900);
+
+    let report = Act::ReportData { report: DataReport::CutOff { at: 500 } };
+    assert!(site.run().iter().any(|action| action.act == report));
+}
+
+#[test]
+fn standby_follows_again_after_a_suspension() {
+    let mut site = cut_off_standby();
+    site.copy.distrust = Distrust::default();
+    site.run();
+
+    assert!(!site.pods().is_empty());
+    assert_eq!(Facts::read(site.toy.namespace().unwrap()).cut_off, 0);
+}
+
+#[test]
+fn daemon_stops_a_standby_without_a_desired_state() {
+    let mut site = Site::standby();
+    let (given, fixture) = (Given { is_barred: true, ..LOST }, ClusterFixture::new());
+
+    for action in
+        reconcile(&site.copy.workload, None, &site.toy.observe(), given, &fixture.context())
+    {
+        site.toy.carry_out(&action.act).unwrap();
+    }
+    site.toy.settle();
+    assert!(site.pods().is_empty());
+}
+
+#[test]
+fn namespace_opens_only_after_the_promotion() {
+    let mut site = cut_off_standby();
+    site.copy.distrust.source = None;
+    let actions = site.follow(DesiredRole::Active, 2, promoted_log());
+
+    let promotes = |action: &Action| matches!(&action.act, Act::Apply { object } if object.body["spec"]["replica"]["primary"] == "verbund-site-alpha");
+    let opens = |action: &Action| matches!(action.act, Act::EnsureNamespace { .. });
+    assert!(actions.iter().position(promotes).unwrap() < actions.iter().position(opens).unwrap());
+    assert!(!site.pods().is_empty());
+}
+
+#[test]
+fn move_does_not_fetch_last_rows_from_a_distrusted_site() {
+    let mut site = Site::standby();
+    site.copy.distrust = Distrust { source: None, ..distrusting_beta() };
+    site.seen.sample = None;
+    let token = BASE64.encode(
+        br#"{"redoWalFile":"000000010000000000000003","latestCheckpointREDOLocation":"0/3000028"}"#,
+    );
+    let actions = site.follow(
+        DesiredRole::Active,
+        2,
+        Replication { token: Some(token), lineage: 10, ..promoted_log() },
+    );
+
+    assert!(site.pods().is_empty());
+    assert!(
+        matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("failover"))
+    );
+}
+
+#[test]
+fn commits_do_not_wait_for_an_excluded_standby() {
+    let mut site = Site::primary();
+    assert!(site.spec()["postgresql"]["synchronous"].is_object());
+    site.copy.distrust.has_excluded_standby = true;
+    site.run();
+    assert!(site.spec()["postgresql"]["synchronous"].is_null());
+
+    site.given = LOST;
+    site.run();
+    assert!(site.pods().is_empty(), "it acknowledges rows alone, so it needs the lease");
+}
+
+#[test]
+fn only_exposed_credentials_close_the_port() {
+    let secret = |name: &str, key: &str, value: Value| DesiredSecret {
+        name: name.parse().unwrap(),
+        stamp: "1-1".to_owned(),
+        content: SecretContent::Opened {
+            data: [(key.to_owned(), SecretText::new(value.to_string().as_bytes()))].into(),
+        },
+    };
+    let sealed = |part: &str, key: &str| {
+        let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "login" }, "stringData": { key: "x" } });
+        secret(part, "manifests", json!([body]))
+    };
+
+    let mut site = Site::primary();
+    site.write(json!({ "bootstrap": { "initdb": { "secret": { "name": "login" } } } }));
+    site.copy.secrets = ["db-sites-ca", "mail"].map(|name| secret(name, "key", json!(1))).into();
+    site.copy.sealed_manifests =
+        [sealed("user", "username"), sealed("password", "password")].into();
+
+    let cases =
+        [("db-sites-ca", "db-sites-ca"), ("password", "login"), ("copy-of-db-app", "db-app")];
+    for (exposed, wanted) in cases.into_iter().chain([("mail", ""), ("user", "")]) {
+        site.copy.distrust.exposed = [exposed.parse().unwrap()].into();
+        assert_eq!(String::from_iter(exposed_credentials(&site.copy)), wanted, "{exposed}");
+    }
+}

@@ -1,0 +1,42 @@
+//! Agents stop the replicas at a standby whose source is excluded or suspended (I7).
+
+use std::time::Duration;
+
+use serde_json::json;
+use tokio::time::Instant;
+use verbund_agent_core::{DesiredCopy, DesiredRole, names};
+use verbund_model::resource::{FenceLevel, Mode};
+
+use crate::desk::{Fixture, copy, deployment};
+
+fn standby(is_cut_off: bool) -> DesiredCopy {
+    let mut replica = deployment("");
+    replica["metadata"]["annotations"] = json!({ names::ROLE: "both" });
+
+    let mode = Mode::Exclusive { fence: FenceLevel::Data };
+    let mut standby = copy("a", mode, DesiredRole::Standby, 0, &[replica]);
+    standby.distrust.source = is_cut_off.then(|| "other".parse().unwrap());
+    standby
+}
+
+#[tokio::test(start_paused = true)]
+async fn agent_that_cannot_register_stops_replicas_until_the_end_of_a_suspension() {
+    let fixture = Fixture::new();
+    fixture.want([standby(false)]);
+    let agent = fixture.start();
+    fixture.until(|f| f.pods("a") == 1).await;
+    agent.abort();
+
+    // Without a quorum, no entry is accepted, and no watch begins.
+    fixture.cut_submissions(true);
+    fixture.cut_watches(true);
+    fixture.want([standby(true)]);
+    let (_agent, began) = (fixture.start(), Instant::now());
+    fixture.until(|f| f.pods("a") == 0).await;
+    assert!(began.elapsed() < Duration::from_secs(2), "{:?}", began.elapsed());
+
+    fixture.cut_submissions(false);
+    fixture.cut_watches(false);
+    fixture.want([standby(false)]);
+    fixture.until(|f| f.pods("a") == 1).await;
+}
