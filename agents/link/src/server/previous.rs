@@ -38,7 +38,10 @@ mod tests {
 
     #[test]
     fn previous_agent_loses_the_addresses_of_a_distrusted_source() {
-        let database = |host: &str| json!({ "address": format!("{host}:5432"), "completeUntil": 1, "kept": false });
+        let database = |host: &str| {
+            json!({ "address": { "network": "default", "host": host, "port": 5432 },
+            "completeUntil": 1, "kept": false })
+        };
         let replication = json!({ "workload": "w", "primary": "a", "epoch": 1, "serving": true, "standby": "b",
             "state": "current", "round": 1, "began": 1, "lineage": 1, "token": null, "lossAccepted": null,
             "copies": { "a": database("192.0.2.1"), "b": database("192.0.2.2") } });

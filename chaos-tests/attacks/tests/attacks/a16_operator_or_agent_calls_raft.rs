@@ -40,7 +40,7 @@ const PEERS: [&str; 17] = [
     "Rosters/Next",
 ];
 /// Every RPC of `agents/link/proto/agent.proto` that needs an agent's certificate.
-const AGENTS: [&str; 5] = ["Watch", "Renew", "Submit", "Session", "Ask"];
+const AGENTS: [&str; 6] = ["Watch", "Distrust", "Renew", "Submit", "Session", "Ask"];
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 fn rpcs(proto: &str) -> Vec<String> {

@@ -512,6 +512,7 @@ fn data_reports() -> Vec<DataReport> {
             certificate_ends: None,
         },
         DataReport::SecretTooLarge { epoch: 1, name: "tls".into() },
+        DataReport::CutOff { at: 1 },
         DataReport::Snapshots { epoch: 1, trouble: read(json!("checkFailed")) },
     ]
 }
@@ -609,6 +610,7 @@ fn commands() -> Vec<Command> {
             1,
         )),
         Command::DiscardFiles { workload: name("w"), cluster: name("c"), what: Discarded::Copy },
+        Command::DeleteData(Clearing::of_everything(name("w"), name("c"), 1)),
         Command::ReportDatabase {
             cluster: name("c"),
             workload: name("w"),

@@ -94,8 +94,8 @@ impl Voters for Enforcing {
 async fn lease_ends_only_after_the_log_has_the_exclusion() {
     let scenario = Scenario::new();
     let sign = |voter| scenario.signed(&ended("c-site-b", 1), voter, scenario.membership());
-    let refusals = Refusals([0, 2].map(sign).into());
-    let Command::RecordDirective { directive } = crate::exclusion(&scenario, "site-b") else {
+    let refusals = Refusals([1, 2].map(sign).into());
+    let Command::RecordDirective { directive } = crate::exclusion(&scenario, "nord") else {
         unreachable!()
     };
     let hash = Directive::hash_of(&directive);

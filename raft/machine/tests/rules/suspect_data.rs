@@ -96,7 +96,8 @@ fn format_8_still_fails_over_after_an_exclusion() {
     let mut scene = synchronous(8, FailoverAuthority::Automatic);
     scene.exclude_source();
     scene.end_lease_of_source();
-    assert_eq!(scene.active(), Some(scene.standby.clone()));
+    scene.replan_if_due();
+    assert_eq!((scene.active(), scene.waiting()), (Some(scene.standby.clone()), None));
 }
 
 #[test]
@@ -105,7 +106,8 @@ fn workload_without_data_leaves_an_excluded_site_by_itself() {
     scene.act(apply("w", WorkloadSpec { data: None, ..with_data() }));
     scene.exclude_source();
     scene.end_lease_of_source();
-    assert_eq!(scene.active(), Some(scene.standby.clone()));
+    scene.replan_if_due();
+    assert_eq!((scene.active(), scene.waiting()), (Some(scene.standby.clone()), None));
 }
 
 #[test]

@@ -200,8 +200,10 @@ impl Agent {
         }
 
         let (question, mut recorded) = (Question::Clear(order.clone()), log.clone());
-        assert!(log.authorise(org, self.number, &question).is_err(), "the log lacks the order");
-        recorded.submit(By::User(org), Command::DeleteData(order.clone())).ok()?;
+        if log.state.format() >= verbund_machine::RECORDED_CLEARINGS {
+            assert!(log.authorise(org, self.number, &question).is_err(), "the log lacks the order");
+            recorded.submit(By::User(org), Command::DeleteData(order.clone())).ok()?;
+        }
         recorded.authorise(org, self.number, &question).ok()?;
 
         if self.flaw != Some(Flaw::ForgetsOrders) {
