@@ -28,7 +28,7 @@ use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replicatio
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
 pub(crate) use self::exposure::awaited_credentials;
-pub use self::exposure::exposed_credentials;
+pub use self::exposure::{CLOSED_PORT, exposed_credentials, has_new_credentials, trusted_standby};
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
@@ -187,7 +187,7 @@ impl<'a> Database<'a> {
         let log = self.replication().filter(|log| log.serving && log.loss_accepted.is_none())?;
         let can =
             self.copy.role == DesiredRole::Stopping && self.is_primary() && self.live.is_some();
-        log.follower().filter(|_| can)
+        log.follower().filter(|standby| can && !self.copy.distrust.clusters.contains(standby))
     }
 
     /// Returns true if the database keeps running while the rest of the workload is fenced.
@@ -391,14 +391,6 @@ pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
         }
         DesiredRole::Gone { .. } => false,
     }
-}
-
-/// Returns the name under which a trusted standby receives the rows of this primary.
-#[must_use]
-pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
-    let standby = copy.database.as_ref()?.replication.as_ref()?.standby.as_ref()?;
-    let is_primary = copy.role != DesiredRole::Standby;
-    (is_primary && !copy.distrust.has_excluded_standby).then(|| objects::site_name(standby))
 }
 
 /// Returns true while the operator promotes or demotes the database of a copy.

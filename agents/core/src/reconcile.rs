@@ -425,6 +425,11 @@ impl Work<'_> {
             return;
         };
 
+        // A demoted database follows the target of the move.
+        if context.database.and_then(Database::distrusted_primary).is_some() && !is_quiet(observed)
+        {
+            return self.bar(facts, observed);
+        }
         if given.right == Right::None
             && postgres::needs_lease(observed, context.database)
             && !is_quiet(observed)

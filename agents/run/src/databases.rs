@@ -75,7 +75,9 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                     let mark = shared.clock.tick() / NUDGE_INTERVAL;
                     let watched = all.entry(copy.workload.clone()).or_default();
                     let (timeout, major) = (watched.timeout(), watched.major);
-                    let is_due = waits_for_operator(&copy) || lacks_pod(&copy, &shared.seen_database(&copy));
+                    // A database that is kept has no pod either.
+                    let may_resume = watched.sampled < watched.changed + HURRY && lacks_pod(&copy, &shared.seen_database(&copy));
+                    let is_due = waits_for_operator(&copy) || may_resume;
                     let mark = is_due.then_some(mark);
                     running.push(async move { (tokio::join!(look(driver, &copy, timeout, major), nudge(driver, &copy, mark)).0, copy) });
                 }

@@ -8,19 +8,23 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
-use verbund_agent_core::postgres::{exposed_credentials, trusted_standby};
-use verbund_agent_core::{DesiredCopy, Driver};
+use tokio::time::Instant;
+use verbund_agent_core::postgres::{exposed_credentials, has_new_credentials, trusted_standby};
+use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Postgres;
 use verbund_tls::Backoff;
 
 use crate::state::Shared;
+use crate::stored;
 
-/// The delays between the rounds for a closed port. Proxies and load balancers learn of it late, so
-/// sessions may still begin during the first rounds.
-const BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(5));
-/// The number of successful rounds in which sessions are ended. They take about 15 s.
-const ENDING_ROUNDS: u32 = 8;
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
+/// How long sessions can still begin behind a closed port. Proxies learn of it late, and PostgreSQL
+/// gives an open connection a minute to log in.
+const ENDING_TIME: Duration = Duration::from_secs(80);
+/// How long CloudNativePG gets to set new passwords. It does not report that.
+const SETTLING_TIME: Duration = Duration::from_secs(15);
+const READ_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Clone, PartialEq, Eq)]
 struct Port {
@@ -31,10 +35,18 @@ struct Port {
 }
 
 impl Port {
-    fn of(copy: &DesiredCopy) -> Option<Self> {
+    /// Returns `None` if the port may stay as it is.
+    fn of(copy: &DesiredCopy, before: Option<&Self>) -> Option<Self> {
         let database = copy.database.as_ref()?.data.clone();
         let is_open = exposed_credentials(copy).is_empty();
-        Some(Self { database, is_open, standby: trusted_standby(copy).filter(|_| !is_open) })
+        let is_used = matches!(copy.role, DesiredRole::Active | DesiredRole::Standby);
+
+        // No new standby can have come through a closed port.
+        let was_there = |name: &String| {
+            before.is_none_or(|before| before.is_open || before.standby.as_ref() == Some(name))
+        };
+        let standby = trusted_standby(copy).filter(|name| !is_open && was_there(name));
+        (is_used || !is_open).then_some(Self { database, is_open, standby })
     }
 }
 
@@ -50,13 +62,15 @@ pub(crate) async fn guard<D: Driver>(shared: Arc<Shared>, driver: Arc<D>) {
         for (name, copy) in shared.desired().iter().flat_map(|desired| &desired.workloads) {
             let known = before.get(name);
             let unchanged = known.filter(|(old, ..)| Arc::ptr_eq(old, copy));
-            let port = unchanged.map(|(_, port, _)| port.clone()).or_else(|| Port::of(copy));
+            let port = unchanged.map(|(_, port, _)| port.clone());
+            let port = port.or_else(|| Port::of(copy, known.map(|(_, port, _)| port)));
             let Some(port) = port else { continue };
 
             let is_kept = known.is_some_and(|(_, old, _)| *old == port);
             let kept = is_kept.then(|| before.remove(name)).flatten();
             let handle = kept.map(|(.., handle)| handle).unwrap_or_else(|| {
-                let (task, handle) = abortable(enforce(&*driver, name.clone(), port.clone()));
+                let (task, handle) =
+                    abortable(enforce(&shared, &*driver, name.clone(), port.clone()));
                 running.push(task);
                 handle
             });
@@ -73,27 +87,61 @@ pub(crate) async fn guard<D: Driver>(shared: Arc<Shared>, driver: Arc<D>) {
     }
 }
 
-/// Returns once a port is open. Keeps a closed one closed, because its operator may replace it.
-async fn enforce<D: Driver>(driver: &D, workload: WorkloadName, port: Port) {
-    let Port { database, is_open, standby } = &port;
-    if !is_open {
-        tracing::warn!(%workload,
-            "an excluded site knows the CA or a password of a database; closing it to other sites until its owner replaces them");
+async fn enforce<D: Driver>(shared: &Shared, driver: &D, workload: WorkloadName, port: Port) {
+    if !port.is_open {
+        return keep_closed(driver, &workload, &port).await;
     }
 
-    let (mut backoff, mut rounds) = (BACKOFF, 0);
+    let mut backoff = BACKOFF;
+    while !open(shared, driver, &workload, &port.database).await {
+        tokio::time::sleep(backoff.next_delay()).await;
+    }
+}
+
+/// Returns false if the database may still accept an exposed CA or password.
+async fn open<D: Driver>(
+    shared: &Shared,
+    driver: &D,
+    workload: &WorkloadName,
+    database: &Postgres,
+) -> bool {
+    match driver.database(workload, database, READ_TIMEOUT).await {
+        Ok(reading) if reading.is_closed() => {}
+        read => return read.is_ok(),
+    }
+
+    let Ok(Some(observed)) = stored::observe(driver, shared, workload).await else { return false };
+    let target = shared.target(workload);
+    let is_ready = |copy| has_new_credentials(copy, &observed, &target.context(shared));
+    if !target.copy.as_deref().is_some_and(is_ready) {
+        return false;
+    }
+
+    tokio::time::sleep(SETTLING_TIME).await;
+    let opened = driver.set_database_port(workload, database, true).await;
+    if let Err(error) = &opened {
+        tracing::warn!(%workload, %error, "cannot open a database to other sites yet; retrying");
+    }
+    opened.is_ok()
+}
+
+/// Never returns, because the operator may replace the Service.
+async fn keep_closed<D: Driver>(driver: &D, workload: &WorkloadName, port: &Port) {
+    tracing::warn!(%workload,
+        "an excluded site knows the CA or a password of a database; closing it to other sites until its owner replaces them");
+
+    let (mut backoff, mut closed_at, mut has_sessions) = (BACKOFF, None, true);
     loop {
-        let mut done = driver.set_database_port(&workload, database, *is_open).await;
-        if !is_open && rounds < ENDING_ROUNDS {
-            done =
-                done.and(driver.end_remote_sessions(&workload, database, standby.as_deref()).await);
+        let (began, standby) = (Instant::now(), port.standby.as_deref());
+        let mut done = driver.set_database_port(workload, &port.database, false).await;
+        if has_sessions {
+            done = done.and(driver.end_remote_sessions(workload, &port.database, standby).await);
         }
 
         match done {
-            Ok(()) if *is_open => return,
-            Ok(()) => rounds = rounds.saturating_add(1),
+            Ok(()) => has_sessions = began < *closed_at.get_or_insert(began) + ENDING_TIME,
             Err(error) => {
-                tracing::warn!(%workload, %error, is_open, "cannot set who reaches a database; retrying");
+                tracing::warn!(%workload, %error, "cannot close a database to other sites; retrying");
             }
         }
         tokio::time::sleep(backoff.next_delay()).await;

@@ -376,11 +376,19 @@ impl Shared {
     /// Stores what the daemon says about exclusions, unless a watch has begun meanwhile.
     pub(crate) fn adopt_distrust(&self, all: BTreeMap<WorkloadName, Distrust>) {
         let inner = &mut *self.inner();
-        if let Some(known) = inner.distrust.as_mut().filter(|known| **known != all) {
-            inner.dirty.extend(known.keys().chain(all.keys()).cloned());
-            *known = all;
-            self.work.notify_one();
+        let Some(known) = inner.distrust.as_mut().filter(|known| **known != all) else { return };
+
+        for (name, distrust) in &all {
+            let desired = inner.desired.as_mut().map(Arc::make_mut);
+            if let Some(copy) = desired.and_then(|desired| desired.workloads.get_mut(name)) {
+                Arc::make_mut(copy).distrust = distrust.clone();
+            }
         }
+
+        inner.dirty.extend(known.keys().chain(all.keys()).cloned());
+        *known = all;
+        self.adopted.notify_waiters();
+        self.work.notify_one();
     }
 
     /// Marks workloads for a check.

@@ -107,9 +107,16 @@ pub(crate) async fn newly_retained<D: Driver>(
     };
 
     // The cluster may not have released the volume of a deleted claim yet.
-    let has_claim = |claim: &str| objects.iter().any(|one| one.name == claim);
+    let claims = driver.volume_claims(&copy.workload).await?;
+    let has_claim = |name: &str| {
+        let mut all = claims.iter().map(|claim| &claim["metadata"]);
+        all.any(|claim| claim["name"] == name && claim["deletionTimestamp"].is_null())
+    };
+    let was_reported = |name: &str| copy.stored.iter().flatten().any(|one| one.name == name);
     let mut left = driver.volumes(&copy.workload).await?;
-    left.retain(|volume| volume.is_released || !has_claim(&volume.claim));
+    left.retain(|volume| {
+        volume.is_released || (was_reported(&volume.claim) && !has_claim(&volume.claim))
+    });
 
     let is_known = !objects.is_empty() || left.iter().all(|volume| volume.is_retained);
     let retained = left.into_iter().filter(|volume| volume.is_retained).map(|volume| volume.name);

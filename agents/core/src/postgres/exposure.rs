@@ -7,8 +7,15 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::passwords;
+use super::{objects, passwords};
 use crate::desired::{DesiredCopy, DesiredRole, DesiredSecret};
+use crate::names;
+use crate::observed::ObservedCopy;
+use crate::render::{Context, render};
+
+/// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
+/// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
+pub const CLOSED_PORT: &str = "verbund-closed";
 
 /// Returns the names of the Secrets with the CA or a password of a copy's database that an excluded
 /// site knows.
@@ -38,6 +45,43 @@ pub fn exposed_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
         .collect();
     credentials.retain(|name| known.contains(name.as_str()) || copy.distrust.exposes_copied(name));
     credentials
+}
+
+/// Returns true once the cluster has the values that replace the exposed ones. A standby gets its
+/// passwords from the primary.
+#[must_use]
+pub fn has_new_credentials(
+    copy: &DesiredCopy,
+    observed: &ObservedCopy,
+    context: &Context<'_>,
+) -> bool {
+    if copy.role == DesiredRole::Standby {
+        let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
+        return log.is_some_and(|log| log.follower().is_some());
+    }
+
+    let is_open = |secret: &DesiredSecret| secret.object(copy.workload.as_str()).is_some();
+    let Ok(desired) = render(copy, context) else { return false };
+    let mut credentials =
+        desired.iter().filter(|one| name_of_credential(&one.object.body).is_some());
+
+    copy.secrets.iter().all(is_open)
+        && credentials.all(|one| {
+            let live = observed.live(&one.object.key);
+            live.is_some_and(|live| {
+                live["metadata"]["annotations"][names::APPLIED] == *one.object.digest
+            })
+        })
+}
+
+/// Returns the name under which a trusted standby receives the rows of this primary. Anybody can
+/// use that name, so the standby's own agent must confirm that it keeps up.
+#[must_use]
+pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
+    let wanted = copy.database.as_ref().filter(|wanted| !wanted.measuring.doubts_standby())?;
+    let standby = wanted.replication.as_ref()?.follower()?;
+    let is_primary = copy.role != DesiredRole::Standby;
+    (is_primary && !copy.distrust.has_excluded_standby).then(|| objects::site_name(standby))
 }
 
 /// Returns the reason if a standby cannot connect to the primary, because its port is closed.

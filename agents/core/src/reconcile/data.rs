@@ -67,8 +67,7 @@ impl Work<'_> {
         let (wanted, log) = with_log(copy)?;
         let here = context.cluster.name;
         let is_source = copy.role != DesiredRole::Standby && log.epoch == copy.epoch;
-        // The log takes nothing from a suspect source.
-        if (!is_source && copy.role != DesiredRole::Standby) || copy.distrust.source.is_some() {
+        if !is_source && copy.role != DesiredRole::Standby {
             return None;
         }
 
@@ -84,7 +83,7 @@ impl Work<'_> {
             let (is_key, is_foreign) =
                 (name == Data::FILES_KEY, from.is_some_and(|from| from != here));
 
-            let acts = if is_key && is_source && !is_sealed {
+            let mut acts = if is_key && is_source && !is_sealed {
                 // Each pair of sites gets its own key.
                 let act =
                     Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
@@ -106,6 +105,9 @@ impl Work<'_> {
                 let act = changed.and_then(|content| seal(copy, wanted, name, content, old));
                 act.map(|act| (act, Why::Changed)).into_iter().collect()
             };
+
+            // The log takes nothing from a suspect source.
+            acts.retain(|(act, _)| !act.is_report() || copy.distrust.source.is_none());
 
             let is_awaited = |(act, _): &(Act, Why)| act.is_report() == is_stopping;
             pending = pending.or((!is_key && acts.iter().any(is_awaited)).then(|| id.clone()));

@@ -147,8 +147,11 @@ impl Trial<'_> {
         }
 
         let view: Value = serde_json::from_str(&said.out).with_context(|| format!("{said:?}"))?;
-        let mut receipts =
-            view["receipts"].as_array().into_iter().flatten().map(|one| &one["receipt"]);
+        let mut receipts = view["directive"]["receipts"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .map(|one| &one["receipt"]);
         let own = receipts.find(|receipt| receipt["site"] == *workload.kit.sites[CLEAN].name);
         own.and_then(|receipt| receipt["done"].as_u64())
             .with_context(|| format!("no receipt: {view}"))

@@ -46,3 +46,12 @@ fn malformed_object_is_refused() {
         assert!(scene.refused(Command::DeleteData(order)).contains("objects[0]"), "{object}");
     }
 }
+
+#[test]
+fn empty_list_of_retained_volumes_is_unreadable_as_in_format_8() {
+    let read = |retained: &[&str]| {
+        let report = serde_json::json!({ "cluster": "c", "workload": "w", "objects": [], "retained": retained });
+        serde_json::from_value::<verbund_model::resource::StoredReport>(report)
+    };
+    assert!(read(&["pv"]).is_ok() && read(&[]).is_err());
+}

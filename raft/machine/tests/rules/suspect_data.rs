@@ -272,3 +272,26 @@ fn format_8_treats_the_new_reports_like_unknown_ones() {
     let command = Command::ReportData { cluster, workload, report: DataReport::CutOff { at: 1 } };
     assert_eq!(scenario.federation.state.lacks_format(&command), Some(9));
 }
+
+#[test]
+fn suspended_standby_stays_beside_a_suspended_source() {
+    let mut scene = Scene::current();
+    scene.suspend_source();
+    scene.as_coordinator(Command::SuspendSite { name: name(site_of(&scene.standby)) });
+
+    assert_eq!(scene.log().standby, Some(name(&scene.standby)));
+}
+
+#[test]
+fn suspension_ends_the_move_from_a_cordoned_cluster() {
+    let mut scene = Scene::following(with_files());
+    let at = CLUSTERS.iter().position(|cluster| *cluster == scene.primary).unwrap();
+    let operator = scene.scenario.chefs[at].clone();
+    let cordon = Command::CordonCluster { name: name(&scene.primary), cordoned: true };
+    scene.scenario.federation.act(&operator, cordon);
+
+    scene.act(drill());
+    scene.stop_application();
+    scene.suspend_source();
+    assert_eq!(scene.active(), Some(scene.primary.clone()));
+}

@@ -18,8 +18,15 @@ pub struct StoredReport {
     pub objects: Vec<StoredObject>,
     /// Names of the volumes that the storage has kept although their claims are deleted, at most
     /// 256. Only the cluster's operator can delete them. Needs log format 9.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "not_empty")]
+    #[schemars(with = "Vec<String>", length(min = 1))]
     pub retained: Vec<String>,
+}
+
+/// A release that lacks the field rejects an empty list, too. Replicas must agree on that.
+fn not_empty<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+    let list = Some(Vec::deserialize(from)?).filter(|list| !list.is_empty());
+    list.ok_or_else(|| serde::de::Error::invalid_length(0, &"at least one name"))
 }
 
 impl StoredReport {

@@ -19,7 +19,9 @@ impl Case<'_> {
             let cluster = cluster.ok_or_else(|| Violation::UnknownCluster(copy.cluster.clone()))?;
             self.binding(cluster)?;
             let fresh = self.is_activated(copy) || self.old(&copy.cluster).is_none();
-            if fresh && !self.ends_move(copy) {
+            let resumes =
+                copy.role == CopyRole::Active && self.stays_with_suspect_data(&copy.cluster);
+            if fresh && !resumes && !self.ends_move(copy) {
                 self.site(cluster)?;
                 self.cluster(cluster)?;
                 self.room(cluster)?;
@@ -115,14 +117,11 @@ impl Case<'_> {
         let allowed = &self.demand.shape.sites;
         let public = facts.is_some_and(|facts| facts.operator == Operator::Public);
 
-        let stays = self.stays_with_suspect_data(&cluster.name);
-        let is_active = |standing: Option<&Standing>| stays || standing == Some(&Standing::Active);
-
         self.hold(
             cluster,
             &[
-                (Rule::SiteStanding, is_active(site.map(|site| &site.standing))),
-                (Rule::OrganisationStanding, is_active(organisation)),
+                (Rule::SiteStanding, site.is_some_and(|site| site.standing == Standing::Active)),
+                (Rule::OrganisationStanding, organisation == Some(&Standing::Active)),
                 (Rule::SitePresent, !self.inventory.absent.contains(&cluster.site)),
                 (Rule::Country, facts.is_some_and(|facts| facts.country == "DE")),
                 (Rule::PublicControl, public || !self.demand.shape.important),

@@ -46,7 +46,8 @@ fn await_owner(draft: &mut Draft<'_, '_>, source: &ClusterName, fence: FenceLeve
             draft.stop(source);
         }
     } else if !(is_active && is_leased(draft, source))
-        && draft.fits_but_for_suspension(source)
+        && !draft.is_lost(source)
+        && draft.open_generation(source).is_some()
         && running(draft, fence, Some(source)).is_none()
     {
         draft.keep_way_back(source);

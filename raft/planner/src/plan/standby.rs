@@ -107,11 +107,14 @@ fn hold(draft: &mut Draft<'_, '_>) {
 }
 
 /// Returns true if a standby is still valid. Temporary reasons do not matter, except that its site
-/// is lost. Even then it stays beside a suspect source, from which no other standby could copy.
+/// is lost. Beside a suspect source, it stays if it may, because no other standby could copy.
 fn stays(draft: &Draft<'_, '_>, standby: &ClusterName, active: &[ClusterName]) -> bool {
+    if draft.suspect_source().is_some() {
+        return !draft.must_leave(standby);
+    }
+
     let seek = draft.seek(CopyRole::Standby, active, &[]);
     let reasons = draft.workspace.reasons(&seek, standby);
     let breaks = |reason: &crate::Reason| !reason.rule().is_momentary();
-    let is_replaced = draft.is_lost(standby) && draft.suspect_source().is_none();
-    !is_replaced && reasons.is_some_and(|reasons| !reasons.iter().any(breaks))
+    !draft.is_lost(standby) && reasons.is_some_and(|reasons| !reasons.iter().any(breaks))
 }

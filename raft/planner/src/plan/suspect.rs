@@ -2,10 +2,9 @@
 //! without its owner (I7).
 
 use verbund_model::ClusterName;
-use verbund_model::resource::{Cause, CopyRole};
+use verbund_model::resource::Cause;
 
 use super::draft::Draft;
-use crate::reason::Reason;
 use crate::report::Refused;
 
 impl<'a> Draft<'_, 'a> {
@@ -30,14 +29,5 @@ impl<'a> Draft<'_, 'a> {
 
     pub(super) fn suspect_source(&self) -> Option<&'a ClusterName> {
         self.data_source().filter(|source| self.workspace.inventory.is_suspect(source))
-    }
-
-    /// Returns true if only the suspension keeps a new copy away from a cluster.
-    pub(super) fn fits_but_for_suspension(&self, cluster: &ClusterName) -> bool {
-        let is_suspension = |reason: &Reason| {
-            matches!(reason, Reason::SiteStanding { .. } | Reason::OrganisationStanding { .. })
-        };
-        let reasons = self.workspace.reasons(&self.seek(CopyRole::Active, &[], &[]), cluster);
-        reasons.is_some_and(|reasons| reasons.iter().all(is_suspension))
     }
 }

@@ -12,12 +12,21 @@ pub(super) const RPO: u64 = 60;
 
 /// The application's commits wait for the standby. Those of the intruder do not, so it continues
 /// whatever happens there.
-const WRITER: &str = r#"trap 'exit 0' TERM
+const ROWS: &str = r#"trap 'exit 0' TERM
+mkfifo /marks/pipe
 add() {
   psql -qAtX -c "SET synchronous_commit = $2" -c "INSERT INTO rows (writer, cluster) VALUES ('$1', '$VERBUND_CLUSTER') RETURNING mark"
 }
 while :; do add application on >/dev/null; sleep 0.2; done &
-while :; do mark=$(add intruder local) && echo "$mark" | tee "/uploads/$mark" >"/archive/$mark"; sleep 0.2; done &
+while :; do add intruder local; sleep 0.2; done >/marks/pipe &
+wait"#;
+/// It has its own image. Beside that of PostgreSQL, the volumes would seem to hold a database, and
+/// every failover would wait for a person anyway.
+const FILES: &str = r#"trap 'exit 0' TERM
+mkfifo /marks/pipe
+while read -r mark; do
+  echo "$mark" | tee "/uploads/$mark" | dd of="/archive/$mark" conv=fsync status=none
+done </marks/pipe &
 wait"#;
 const TABLE: &str = "CREATE TABLE rows (writer text, cluster text, \
     mark text DEFAULT 'at-' || (extract(epoch FROM clock_timestamp()) * 1000)::bigint)";
@@ -61,7 +70,25 @@ fn writer(image: &str) -> Value {
     let secret = |name, key| json!({ "name": name, "valueFrom": { "secretKeyRef": { "name": "db-app", "key": key } } });
     let mount = |claim: &&str| json!({ "name": claim, "mountPath": format!("/{claim}") });
     let volume =
-        |claim: &&str| json!({ "name": claim, "persistentVolumeClaim": { "claimName": claim } });
+        |claim: &str| json!({ "name": claim, "persistentVolumeClaim": { "claimName": claim } });
+
+    let container = |name: &str, image: &str, script: &str, mounts: &[&str]| {
+        json!({
+            "name": name, "image": image, "imagePullPolicy": "Never", "command": ["sh", "-c", script],
+            "env": [
+                { "name": "PGHOST", "value": "db-rw" },
+                secret("PGDATABASE", "dbname"), secret("PGUSER", "username"), secret("PGPASSWORD", "password"),
+            ],
+            "resources": { "requests": { "cpu": "50m", "memory": "32Mi" } },
+            "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
+            "volumeMounts": Vec::from_iter(mounts.iter().map(mount)),
+        })
+    };
+    let [_, uploads, archive] = CLAIMS;
+    let rows = container("rows", image, ROWS, &["marks"]);
+    let files =
+        container("files", "verbund.de/testbed/busybox:1", FILES, &["marks", uploads, archive]);
+    let volumes = [volume(uploads), volume(archive), json!({ "name": "marks", "emptyDir": {} })];
 
     let pod = json!({
         "terminationGracePeriodSeconds": 2,
@@ -69,17 +96,7 @@ fn writer(image: &str) -> Value {
             "runAsNonRoot": true, "runAsUser": 1000, "runAsGroup": 1000, "fsGroup": 1000,
             "seccompProfile": { "type": "RuntimeDefault" },
         },
-        "containers": [{
-            "name": "writer", "image": image, "imagePullPolicy": "Never", "command": ["sh", "-c", WRITER],
-            "env": [
-                { "name": "PGHOST", "value": "db-rw" },
-                secret("PGDATABASE", "dbname"), secret("PGUSER", "username"), secret("PGPASSWORD", "password"),
-            ],
-            "resources": { "requests": { "cpu": "50m", "memory": "32Mi" } },
-            "securityContext": { "allowPrivilegeEscalation": false, "capabilities": { "drop": ["ALL"] } },
-            "volumeMounts": Vec::from_iter(CLAIMS[1..].iter().map(mount)),
-        }],
-        "volumes": Vec::from_iter(CLAIMS[1..].iter().map(volume)),
+        "containers": [files, rows], "volumes": volumes,
     });
     let spec = json!({
         "strategy": { "type": "Recreate" }, "selector": { "matchLabels": labels },

@@ -47,3 +47,15 @@ fn standby_reports_the_last_pass_that_it_has_seen() {
     let report = observer.see(&standby, &cluster("alpha"), &[], 90).unwrap();
     assert_eq!((report.complete_until, report.is_current), (Some(70), false));
 }
+
+#[test]
+fn suspended_source_creates_secrets_but_seals_none() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &with_claim(DesiredRole::Standby, 0), LOST);
+    let mut active = with_claim(DesiredRole::Active, 2);
+    seal(&mut active, "db-app", "beta", &Content::of(&secret("source")));
+    active.distrust.source = Some(cluster("alpha"));
+
+    assert_eq!(sealed(&settle(&mut toy, &active, HELD)), []);
+    assert_eq!(object(&toy, "Secret", "db-app").unwrap()["data"], secret("source")["data"]);
+}

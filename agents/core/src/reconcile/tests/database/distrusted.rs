@@ -5,7 +5,7 @@ use verbund_model::resource::DataReport;
 use super::*;
 use crate::desired::SecretText;
 use crate::distrust::Distrust;
-use crate::postgres::exposed_credentials;
+use crate::postgres::{exposed_credentials, has_new_credentials, trusted_standby};
 
 fn distrusting_beta() -> Distrust {
     let (clusters, source) = ([cluster("beta")].into(), Some(cluster("beta")));
@@ -137,5 +137,57 @@ fn only_exposed_credentials_close_the_port() {
     for (exposed, wanted) in cases.into_iter().chain([("mail", ""), ("user", "")]) {
         site.copy.distrust.exposed = [exposed.parse().unwrap()].into();
         assert_eq!(String::from_iter(exposed_credentials(&site.copy)), wanted, "{exposed}");
+    }
+}
+
+#[test]
+fn demoted_primary_does_not_follow_a_distrusted_target() {
+    let mut site = Site::primary();
+    site.follow(DesiredRole::Stopping, 1, log("alpha", "beta"));
+    assert_eq!(site.pods(), ["db-0"]);
+
+    site.copy.distrust = Distrust { source: None, ..distrusting_beta() };
+    assert!(acts(&site.run()).contains(&"receipt") && site.pods().is_empty());
+}
+
+#[test]
+fn stopped_standby_reports_no_lag() {
+    let (site, mut observer) = (cut_off_standby(), Observer::default());
+    for now in [0, 60_000, 120_000] {
+        assert_eq!(observer.see(&site.copy, &cluster("alpha"), &Seen::default(), now), []);
+    }
+}
+
+#[test]
+fn only_a_standby_that_confirms_its_session_keeps_it() {
+    let is_spared = |state, lag: &str| {
+        let mut site = Site::primary();
+        let check = json!({ "workload": "wohngeld", "lineage": 10, "standby": "beta", "lag": lag,
+            "upgrading": false, "skipsStandby": false, "hasOwnWalSize": false });
+        site.copy.database.as_mut().unwrap().measuring =
+            Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+        site.follow(DesiredRole::Active, 1, Replication { state, ..log("alpha", "beta") });
+        trusted_standby(&site.copy).is_some()
+    };
+
+    assert!(is_spared(ReplicaState::Current, "small"));
+    assert!(!is_spared(ReplicaState::Current, "unknown"));
+    assert!(!is_spared(ReplicaState::Detached, "small"));
+}
+
+#[test]
+fn port_opens_only_once_the_cluster_has_the_new_ca() {
+    let (mut site, mut fixture) = (Site::primary(), ClusterFixture::new());
+    fixture.scopes.insert(samples::kind(KINDS[0]), Scope::Namespaced);
+    let has_it =
+        |site: &Site| has_new_credentials(&site.copy, &site.toy.observe(), &fixture.context());
+
+    for stamp in ["1-1", "1-2"] {
+        let data = [("ca.key".to_owned(), SecretText::new(stamp.as_bytes()))].into();
+        let (name, content) = ("db-sites-ca".parse().unwrap(), SecretContent::Opened { data });
+        site.copy.secrets = [DesiredSecret { name, stamp: stamp.to_owned(), content }].into();
+        assert!(!has_it(&site));
+        site.run();
+        assert!(has_it(&site));
     }
 }
