@@ -246,9 +246,7 @@ impl Trial<'_> {
 
         let refused = self.0.say(&["failover", NAME, "--yes"])?;
         ensure!(refused.code != 0, "a failover on suspect data needs no consent: {refused:?}");
-        let failover =
-            ["failover", NAME, "--yes", "--accept", "data-loss", "--accept", "no-standby"];
-        super::trial::print_indented(&self.0.shown(&failover));
+        self.0.run(&["failover", NAME, "--yes", "--accept", "data-loss"])?;
 
         let (old, new) = (self.0.cluster_name(SUSPECT)?, self.0.cluster_name(CLEAN)?);
         step("the application writes at the clean site", async || {
@@ -327,7 +325,7 @@ impl Trial<'_> {
         ensure!(said.contains(&volume), "the command does not name the volume {volume}");
 
         step("the audit log has the order, and names the volume", async || {
-            let log = self.0.run(&["--lang", "en", "audit", "list", "--workload", NAME])?;
+            let log = self.0.run(&["--lang", "en", "audit", "list"])?;
             ensure!(
                 log.contains("ordered the deletion of the data") && log.contains(&volume),
                 "{log}"

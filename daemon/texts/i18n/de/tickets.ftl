@@ -7,6 +7,6 @@ about-close-change = den Change { $name } abschließen
 about-close-incident = die Störung { $name } schließen
 about-open-change = den Change { $name } eröffnen
 incident-awaits = Ihre Entscheidung ist nötig. Den Failover startet „{ $command }“. { $loss }
-incident-awaits-suspect = Ihre Entscheidung ist nötig; ohne sie startet anderswo nichts. Fragen Sie die Koordinatoren, seit wann der Standort kompromittiert sein kann. Um mit der Kopie zu starten, führen Sie „{ $command }“ aus. Eine Aussetzung kann auch ohne das enden.
+incident-awaits-suspect = Ihre Entscheidung ist nötig; ohne sie startet anderswo nichts. Fragen Sie die Koordinatoren, seit wann der Standort kompromittiert sein kann. Um mit der Kopie zu starten, führen Sie „{ $command }“ aus. Ist der Standort nur ausgesetzt, können Sie stattdessen das Ende der Aussetzung abwarten.
 
 page-close-change = Change schließen

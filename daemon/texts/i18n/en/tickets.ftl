@@ -7,6 +7,6 @@ about-close-change = closing the change { $name }
 about-close-incident = closing the incident { $name }
 about-open-change = opening the change { $name }
 incident-awaits = Your decision is needed. To fail over, run "{ $command }". { $loss }
-incident-awaits-suspect = Your decision is needed; nothing starts elsewhere without it. Ask the coordinators since when the site may have been compromised. To start on the copy, run "{ $command }". A suspension can also end without that.
+incident-awaits-suspect = Your decision is needed; nothing starts elsewhere without it. Ask the coordinators since when the site may have been compromised. To start on the copy, run "{ $command }". If the site is only suspended, you can wait until it is resumed instead.
 
 page-close-change = Close the change
