@@ -112,7 +112,7 @@ pub use observed::{
     NamespaceState, Observed, ObservedCopy, ObservedObject, ObservedPod, ObservedVolume, Since,
 };
 pub use question::{AgentAnswer, ProofQuery, Proofs, Question};
-pub use reconcile::{Given, Right, is_handed_over, keys, reconcile};
+pub use reconcile::{Given, Right, has_new_credentials, is_handed_over, keys, reconcile};
 pub use render::Context;
 pub use rollout::Rollout;
 pub use settings::{Copiers, PullPolicy, Settings};

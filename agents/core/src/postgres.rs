@@ -27,8 +27,8 @@ use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replicatio
 
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
-pub(crate) use self::exposure::awaited_credentials;
-pub use self::exposure::{CLOSED_PORT, exposed_credentials, has_new_credentials, trusted_standby};
+pub use self::exposure::{CLOSED_PORT, exposed_credentials, trusted_standby};
+pub(crate) use self::exposure::{awaited_credentials, has_replaced};
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;

@@ -135,6 +135,18 @@ pub fn keys(copy: &DesiredCopy, context: &Context<'_>) -> BTreeSet<ObjectKey> {
     keys.chain(data::keys(copy)).chain(postgres::certificates::keys(copy)).collect()
 }
 
+/// Returns true once the cluster has the current CA and passwords of a copy's database.
+#[must_use]
+pub fn has_new_credentials(
+    copy: &DesiredCopy,
+    observed: &ObservedCopy,
+    context: &Context<'_>,
+) -> bool {
+    render(copy, context).is_ok_and(|desired| {
+        postgres::has_replaced(copy, desired.iter().map(|one| &*one.object), observed)
+    })
+}
+
 /// Returns true if the cluster's operator has given a namespace the workload's label, and no agent
 /// has written to it yet.
 #[must_use]

@@ -225,6 +225,9 @@ impl<D: Driver> Reconciler<D> {
         self.shared.pulse();
 
         let target = self.shared.target(&name);
+        if target.copy.as_ref().is_none_or(|copy| matches!(copy.role, DesiredRole::Gone { .. })) {
+            self.outbox.forget_phase(&name);
+        }
         let mut rendering = self.renderings.take(&target, &self.shared);
         let keys = rendering.as_ref().map(|one| one.keys.clone()).unwrap_or_default();
         let observed = self.driver.observe(&[(name.clone(), keys)].into()).await;

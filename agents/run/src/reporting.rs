@@ -153,6 +153,12 @@ impl Outbox {
         }
     }
 
+    /// Forgets the reported phase of a copy that the log no longer has. A later standby has the same
+    /// epoch, and must report its phase again.
+    pub(crate) fn forget_phase(&self, workload: &WorkloadName) {
+        self.inner().reported.remove(workload);
+    }
+
     /// Notes that a copy must stop for lack of a lease. Without a quorum, the log accepts no report
     /// until the copy may run again, so its phase alone would not show the stop.
     pub(crate) fn lease_loss(&self, workload: &WorkloadName, loss: LeaseLoss) {

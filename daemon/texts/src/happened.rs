@@ -225,6 +225,12 @@ pub fn is_about_suspect_data(reason: &str) -> bool {
     reason.starts_with("the data is suspect, because ")
 }
 
+/// Returns true if such an incident ends when the site is resumed.
+#[must_use]
+pub fn is_about_suspension(reason: &str) -> bool {
+    is_about_suspect_data(reason) && reason.contains(" is suspended: ")
+}
+
 /// Returns true if the log describes an incident as one whose standby has no complete copy.
 #[must_use]
 pub fn is_about_missing_copy(reason: &str) -> bool {

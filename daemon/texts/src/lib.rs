@@ -23,8 +23,8 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
 pub use happened::{
-    happened, is_about_missing_copy, is_about_missing_rows, is_about_suspect_data, is_drill,
-    is_exclusion, verdict_of,
+    happened, is_about_missing_copy, is_about_missing_rows, is_about_suspect_data,
+    is_about_suspension, is_drill, is_exclusion, verdict_of,
 };
 pub use lang::Lang;
 pub use lists::{groups, kinds, listed, word};

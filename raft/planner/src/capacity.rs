@@ -82,12 +82,11 @@ fn loss<'a>(
     let clusters = workspace.inventory.site_clusters.get(site);
     let is_here =
         |copy: &PlacedCopy| clusters.is_some_and(|clusters| clusters.contains(&copy.cluster));
-    let count = |role| {
-        let has = |hit: &&Hit<'_>| {
-            hit.placement.copies.iter().any(|copy| copy.role == role && is_here(copy))
-        };
-        u32::try_from(hits.iter().filter(has).count()).unwrap_or(u32::MAX)
+    let has = |hit: &Hit<'_>, role| {
+        hit.placement.copies.iter().any(|copy| copy.role == role && is_here(copy))
     };
+    let count =
+        |role| u32::try_from(hits.iter().filter(|hit| has(hit, role)).count()).unwrap_or(u32::MAX);
     let lacked: Vec<Vec<Lack>> =
         hits.iter().map(|hit| workspace.lacks(hit.demand, &hit.placement.copies)).collect();
 
@@ -116,7 +115,9 @@ fn loss<'a>(
             .copies;
         workspace.settle(hit.demand, &left.copies, &after);
         let lacks = workspace.lacks(hit.demand, &after);
-        if lacks.contains(&Lack::Active) && !lacked.contains(&Lack::Active) {
+        // The trial also begins moves that have other causes, such as a suspension.
+        let is_hit = has(hit, CopyRole::Active);
+        if is_hit && lacks.contains(&Lack::Active) && !lacked.contains(&Lack::Active) {
             would_not_fit.push(hit.demand.name.clone());
         } else if lacks.contains(&Lack::Standby) && !lacked.contains(&Lack::Standby) {
             without_standby.push(hit.demand.name.clone());

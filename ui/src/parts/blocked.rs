@@ -104,7 +104,9 @@ pub fn after_loss(ui: &WebUi) -> BTreeMap<SiteName, Vec<WorkloadName>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
         let waits = |one: Arc<Workload>| {
-            !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT
+            !one.spec.failover.is_automatic()
+                || one.spec.mode == NEEDS_RECEIPT
+                || placement.waiting == Some(Waiting::Person)
         };
         if !workload_of(ui, &placement).is_some_and(waits) {
             continue;

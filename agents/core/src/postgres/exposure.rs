@@ -10,8 +10,8 @@ use serde_json::Value;
 use super::{objects, passwords};
 use crate::desired::{DesiredCopy, DesiredRole, DesiredSecret};
 use crate::names;
+use crate::object::Object;
 use crate::observed::ObservedCopy;
-use crate::render::{Context, render};
 
 /// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
 /// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
@@ -49,11 +49,10 @@ pub fn exposed_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
 
 /// Returns true once the cluster has the values that replace the exposed ones. A standby gets its
 /// passwords from the primary.
-#[must_use]
-pub fn has_new_credentials(
+pub(crate) fn has_replaced<'a>(
     copy: &DesiredCopy,
+    desired: impl Iterator<Item = &'a Object>,
     observed: &ObservedCopy,
-    context: &Context<'_>,
 ) -> bool {
     if copy.role == DesiredRole::Standby {
         let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
@@ -61,17 +60,12 @@ pub fn has_new_credentials(
     }
 
     let is_open = |secret: &DesiredSecret| secret.object(copy.workload.as_str()).is_some();
-    let Ok(desired) = render(copy, context) else { return false };
-    let mut credentials =
-        desired.iter().filter(|one| name_of_credential(&one.object.body).is_some());
-
-    copy.secrets.iter().all(is_open)
-        && credentials.all(|one| {
-            let live = observed.live(&one.object.key);
-            live.is_some_and(|live| {
-                live["metadata"]["annotations"][names::APPLIED] == *one.object.digest
-            })
-        })
+    let is_applied = |object: &Object| {
+        let live = observed.live(&object.key);
+        live.is_some_and(|live| live["metadata"]["annotations"][names::APPLIED] == *object.digest)
+    };
+    let mut credentials = desired.filter(|object| name_of_credential(&object.body).is_some());
+    copy.secrets.iter().all(is_open) && credentials.all(is_applied)
 }
 
 /// Returns the name under which a trusted standby receives the rows of this primary. Anybody can

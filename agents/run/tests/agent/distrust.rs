@@ -5,7 +5,8 @@ use std::time::Duration;
 use serde_json::json;
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole, names};
-use verbund_model::resource::{FenceLevel, Mode};
+use verbund_model::Command;
+use verbund_model::resource::{CopyPhase, FenceLevel, Mode};
 
 use crate::desk::{Fixture, copy, deployment};
 
@@ -39,4 +40,19 @@ async fn agent_that_cannot_register_stops_replicas_until_the_end_of_a_suspension
     fixture.cut_watches(false);
     fixture.want([standby(false)]);
     fixture.until(|f| f.pods("a") == 1).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn standby_that_returns_reports_again_that_it_is_ready() {
+    let fixture = Fixture::new();
+    let is_ready = |command: &&Command| matches!(command, Command::ReportCopies { copies, .. } if copies[0].phase == CopyPhase::Ready);
+    let empty = |role| copy("a", Mode::Exclusive { fence: FenceLevel::Data }, role, 0, &[]);
+    let _agent = fixture.start();
+
+    for reports in [1, 2] {
+        fixture.want([empty(DesiredRole::Standby)]);
+        fixture.until(|f| f.commands().iter().filter(is_ready).count() == reports).await;
+        fixture.want([empty(DesiredRole::Gone { deleted: false })]);
+        tokio::time::sleep(Duration::from_secs(5)).await;
+    }
 }

@@ -24,6 +24,13 @@ pub(super) fn settled(
             .put_cluster(&Cluster { standing: ClusterStanding::Cordoned, ..cluster.value.clone() });
     }
 
+    // Only the owner's failover leaves suspect data, and the later steps would not know of it.
+    let workload = &dry.plan.placement.workload;
+    if inventory.suspect_source(workload).is_some() {
+        inventory.remove_replication(workload);
+        inventory.remove_data_copy(workload);
+    }
+
     for _ in 0..STEPS {
         let mut placement = dry.plan.placement;
         placement.copies.retain(|copy| copy.role != CopyRole::Stopping);

@@ -84,7 +84,7 @@ pub async fn open(lists: &impl Lists, decides: bool) -> Result<Vec<Waits>, Failu
             .organisation
             .as_ref()
             .map_or(decides, |organisation| Some(organisation) == own.as_ref());
-        let command = format!("verbund close task {}", metadata.name);
+        let command = format!("verbund close task {} --what TEXT", metadata.name);
         Waits { name: metadata.name, since: metadata.created, text, command, mine, urgent: false }
     };
     Ok(all.into_iter().map(waits).collect())

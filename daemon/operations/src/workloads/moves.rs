@@ -291,8 +291,8 @@ impl Preview {
         if request.how == Move::Failover {
             let is_left = |cluster: &&ClusterName| request.to.as_ref() != Some(cluster);
             let left: Vec<ClusterName> = facts.running.iter().filter(is_left).cloned().collect();
-            risks.extend((!left.is_empty()).then_some(Risk::CopyMayRun(left)));
             risks.extend(facts.suspicion.clone().map(Risk::SuspectData));
+            risks.extend((!left.is_empty()).then_some(Risk::CopyMayRun(left)));
 
             match facts.successor(&request) {
                 Some(successor) if successor.loses_rows() => {

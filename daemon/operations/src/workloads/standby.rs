@@ -106,7 +106,8 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
 
     let rows = facts.replications.get(&workload.name).map(AsRef::as_ref);
     let files = facts.data_copies.get(&workload.name).map(AsRef::as_ref);
-    if let Some(site) = facts.suspects.source(rows, files).cloned() {
+    let suspect = facts.suspects.source(rows, files);
+    if let Some(site) = suspect.cloned() {
         let text = move || t!("standby-data-suspect", site = site.as_str());
         assessment.add(Subject::Data, State::DataLoss, text);
     } else {
@@ -118,7 +119,9 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
     details.inspect(|details| assessment.volumes(details));
 
     if let Some(standby) = standby {
-        assessment.copy(standby);
+        if suspect.is_none() {
+            assessment.copy(standby);
+        }
         if let Some(details) = details {
             assessment.manifests(details.tried.as_ref());
             assessment.lacks(&standby.cluster, details);

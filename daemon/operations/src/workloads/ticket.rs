@@ -132,7 +132,12 @@ pub fn awaits(incident: &Resource) -> Option<String> {
     // The reason of such an incident already says which rows are missing.
     let reason = incident.spec["reason"].as_str().unwrap_or_default();
     if verbund_texts::is_about_suspect_data(reason) {
-        return Some(t!("incident-awaits-suspect", command = command));
+        let command = format!("{command} --accept data-loss");
+        return Some(if verbund_texts::is_about_suspension(reason) {
+            t!("incident-awaits-suspended", command = command)
+        } else {
+            t!("incident-awaits-suspect", command = command)
+        });
     }
     if verbund_texts::is_about_missing_rows(reason) {
         let is_empty = verbund_texts::is_about_missing_copy(reason);

@@ -7,6 +7,7 @@ about-close-change = closing the change { $name }
 about-close-incident = closing the incident { $name }
 about-open-change = opening the change { $name }
 incident-awaits = Your decision is needed. To fail over, run "{ $command }". { $loss }
-incident-awaits-suspect = Your decision is needed; nothing starts elsewhere without it. Ask the coordinators since when the site may have been compromised. To start on the copy, run "{ $command }". If the site is only suspended, you can wait until it is resumed instead.
+incident-awaits-suspect = Your decision is needed; nothing starts elsewhere without it. Ask the coordinators since when the site may have been compromised. To start on the copy, run "{ $command }".
+incident-awaits-suspended = The workload stays there, and does not fail over by itself. Its owner can wait until the site is resumed, or start on the copy with "{ $command }".
 
 page-close-change = Close the change

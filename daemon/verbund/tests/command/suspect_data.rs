@@ -42,6 +42,9 @@ fn suspension_alerts_the_owner_until_it_ends() {
     scene.check(3, "data", "dataLoss", "excluded or suspended");
     has(&scene.run("anna", "move fach --to nord-1 --yes").expect(1), &["nothing is copied"]);
 
+    let preview = scene.run("anna", "failover fach --dry-run");
+    assert!(!preview.all().contains("standby is on nord-1"), "{}", preview.all());
+
     scene.run("one", "resume site sued").expect(0);
     scene.check(0, "data", "ready", "every acknowledged row");
     assert!(!scene.run("anna", "status").out.contains(FOLLOWED));

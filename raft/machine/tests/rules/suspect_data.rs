@@ -295,3 +295,27 @@ fn suspension_ends_the_move_from_a_cordoned_cluster() {
     scene.suspend_source();
     assert_eq!(scene.active(), Some(scene.primary.clone()));
 }
+
+#[test]
+fn loss_of_the_standby_does_not_stop_a_suspended_copy() {
+    let mut scene = Scene::current();
+    scene.suspend_source();
+
+    let federation = &scene.scenario.federation;
+    let all = federation.state.capacity(federation.clock);
+    assert!(
+        all.iter().find(|loss| loss.site.as_str() == site_of(&scene.standby)).unwrap().can_be_lost
+    );
+}
+
+#[test]
+fn outage_doubts_copied_secrets_too() {
+    let mut scene = Scene::copying(with_secret());
+    scene.exclude_source();
+    scene.act(failover(true));
+    scene.end_lease_of_source();
+    scene.replan_if_due();
+
+    let state = &scene.scenario.federation.state;
+    assert_eq!(state.outages_of(&name("w")).next_back().unwrap().files, Some(Missing::Unknown));
+}

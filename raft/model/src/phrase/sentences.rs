@@ -514,7 +514,7 @@ sentences! {
     name_of_object() "the name of a Kubernetes object: a-z, 0-9, hyphens and dots";
     copied_secret_clashes(secret) "the name {secret} is too similar to that of another secret of this workload; a sealed secret reaches the standby anyway";
     lacks_copy(cluster, workload) "cluster {cluster} does not have a current copy of the files and Secrets of workload {workload}; \"verbund describe standby\" shows what is missing";
-    data_is_suspect(workload, cluster) "the data of workload {workload} is at cluster {cluster}, whose site is suspended or excluded, so nothing is copied from there; wait until the site is resumed, or start the standby's copy with \"verbund failover\"";
+    data_is_suspect(workload, cluster) "the data of workload {workload} is at cluster {cluster}, whose site is suspended or excluded, so nothing is copied from there; \"verbund failover\" starts the standby's copy";
     order_not_recorded(workload, cluster) "the audit log does not have this order to delete data of workload {workload} at cluster {cluster}; submit the command deleteData first, as \"verbund delete data\" does from release 0.6 on";
     files_missing_since(cluster, since) "cluster {cluster} may lack the files written since {since}; accept the loss, or wait for the old copy";
     files_missing(cluster) "cluster {cluster} does not have a complete copy of the files; accept the loss, or wait for the old copy";

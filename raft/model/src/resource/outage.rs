@@ -37,7 +37,8 @@ pub struct Outage {
     pub change: Option<TicketName>,
     /// The rows that the database lacks afterwards. `null` if Verbund copies no database.
     pub rows: Option<Missing>,
-    /// The files that the volumes lack afterwards. `null` if Verbund copies no files.
+    /// The files that the volumes lack afterwards. `null` if Verbund copies no files. After an
+    /// exclusion, it also stands for copied Secrets and ConfigMaps.
     pub files: Option<Missing>,
     /// Whether volumes that Verbund does not copy stayed behind.
     pub left_volumes: bool,

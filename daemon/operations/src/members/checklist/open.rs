@@ -291,9 +291,11 @@ impl<'a> Scope<'a> {
             Duty::Data => is_done(Duty::Evidence) && (is_done(Duty::Soundness) || !has_data),
         };
         let duties = Duty::ALL.into_iter().filter(|_| !self.excluded.sites.is_empty());
+        // The site's operator is not the one to judge what came from there.
+        let operator = |duty| self.operator().filter(|_| duty != Duty::Soundness).cloned();
         let duties = duties
             .filter(|duty| task(*duty).is_none() && is_due(duty))
-            .map(|duty| of_coordinators(What::Duty { duty, operator: self.operator().cloned() }));
+            .map(|duty| of_coordinators(What::Duty { duty, operator: operator(duty) }));
 
         let own = self.all.tasks.iter().filter(|task| task.directive == Some(self.excluded.number));
         let open = own.filter(|task| task.done.is_none()).map(|task| Item {

@@ -25,9 +25,8 @@ impl CommandContext<'_> {
 
         // An intruder may have changed or deleted anything that was copied.
         if self.state.format() >= SUSPECT_DATA && self.state.is_at_excluded_site(&outage.cluster) {
-            for part in [&mut outage.rows, &mut outage.files] {
-                *part = part.map(|_| Missing::Unknown);
-            }
+            outage.rows = outage.rows.map(|_| Missing::Unknown);
+            outage.files = transition.workload.spec.copied().map(|_| Missing::Unknown);
         }
 
         let local = self.state.tables.last_places.get(name).map(|last| &last.with_local_claims);

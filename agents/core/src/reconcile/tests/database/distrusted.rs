@@ -5,7 +5,7 @@ use verbund_model::resource::DataReport;
 use super::*;
 use crate::desired::SecretText;
 use crate::distrust::Distrust;
-use crate::postgres::{exposed_credentials, has_new_credentials, trusted_standby};
+use crate::postgres::{exposed_credentials, trusted_standby};
 
 fn distrusting_beta() -> Distrust {
     let (clusters, source) = ([cluster("beta")].into(), Some(cluster("beta")));
