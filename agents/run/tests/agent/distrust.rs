@@ -46,13 +46,14 @@ async fn agent_that_cannot_register_stops_replicas_until_the_end_of_a_suspension
 async fn standby_that_returns_reports_again_that_it_is_ready() {
     let fixture = Fixture::new();
     let is_ready = |command: &&Command| matches!(command, Command::ReportCopies { copies, .. } if copies[0].phase == CopyPhase::Ready);
-    let empty = |role| copy("a", Mode::Exclusive { fence: FenceLevel::Data }, role, 0, &[]);
+    let with_role =
+        |role| copy("a", Mode::Exclusive { fence: FenceLevel::Data }, role, 0, &[deployment("")]);
     let _agent = fixture.start();
 
     for reports in [1, 2] {
-        fixture.want([empty(DesiredRole::Standby)]);
+        fixture.want([with_role(DesiredRole::Standby)]);
         fixture.until(|f| f.commands().iter().filter(is_ready).count() == reports).await;
-        fixture.want([empty(DesiredRole::Gone { deleted: false })]);
+        fixture.want([with_role(DesiredRole::Gone { deleted: false })]);
         tokio::time::sleep(Duration::from_secs(5)).await;
     }
 }

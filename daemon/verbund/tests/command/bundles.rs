@@ -245,10 +245,11 @@ fn large_database_fails_over_without_its_owner() {
         .expect(8);
     scene.run("two", &format!("approve {file} --yes")).expect(0);
     scene.run("one", &format!("submit {file}"));
-    runs_at(&mitte);
 
-    // The owner returns, and learns what the excluded site could open.
+    // The owner returns, decides about the data, and learns what the excluded site could open.
     scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
+    scene.until("failover fach --yes --accept data-loss", |said| said.code == 0);
+    runs_at(&mitte);
     let (exposed, _) = bundle(&scene);
     for command in ["get secrets --to-rotate", "describe exclusion"] {
         let said = scene.run("anna", command).all();

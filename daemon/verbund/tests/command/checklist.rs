@@ -33,7 +33,7 @@ fn kinds(items: &[Value]) -> BTreeSet<&str> {
 }
 
 /// Runs a command line in a shell, and answers its question with yes.
-fn paste(scene: &Scene, context: &str, line: &str) -> Said {
+pub fn paste(scene: &Scene, context: &str, line: &str) -> Said {
     let split = std::process::Command::new("sh")
         .args(["-c", &format!("printf '%s\\n' {line}")])
         .output()
@@ -50,7 +50,7 @@ fn paste(scene: &Scene, context: &str, line: &str) -> Said {
 }
 
 /// Lets the owner of an item run its commands, as her checklist prints them.
-pub fn work_on(scene: &Scene, number: u64, item: &Value) {
+fn work_on(scene: &Scene, number: u64, item: &Value) {
     let context = match item["owner"].as_str() {
         None => "one",
         Some("dataport") => "anna",

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::checklist::{exclude, has, open, work_on};
+use crate::checklist::{exclude, has, open, paste};
 use crate::databases::with_database;
 use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster};
 
@@ -40,7 +40,7 @@ fn suspension_alerts_the_owner_until_it_ends() {
     has(&scene.run("one", "suspend site sued --yes").expect(0), &["until its owner decides"]);
     scene.until("status", |said| said.out.contains(FOLLOWED));
     scene.check(3, "data", "dataLoss", "excluded or suspended");
-    has(&scene.run("anna", "move fach --to nord-1 --yes").expect(1), &["nothing is copied"]);
+    has(&scene.run("anna", "move fach --to nord-1 --yes").expect(6), &["nothing is copied"]);
 
     let preview = scene.run("anna", "failover fach --dry-run");
     assert!(!preview.all().contains("standby is on nord-1"), "{}", preview.all());
@@ -59,7 +59,7 @@ fn owner_decides_about_data_from_an_excluded_site() {
 
     has(
         &exclude(&scene, "site sued").0,
-        &["Down until the owner decides", "closed to other sites"],
+        &["DOWN UNTIL THE OWNER DECIDES", "CLOSED TO OTHER SITES"],
     );
     scene.until("status", |said| said.out.contains(FOLLOWED));
     scene.until("describe exclusion 1", |said| said.out.contains("is sound enough to start it"));
@@ -77,7 +77,7 @@ fn owner_decides_about_data_from_an_excluded_site() {
     for duty in ["evidence", "soundness"] {
         assert_eq!(item(&scene, "task/directive-1-data"), None, "before {duty}");
         while let Some(found) = item(&scene, &format!("task/directive-1-{duty}")) {
-            work_on(&scene, 1, &found);
+            paste(&scene, "one", found["commands"][0].as_str().unwrap()).expect(0);
         }
     }
     assert!(item(&scene, "task/directive-1-data").is_some());

@@ -118,7 +118,7 @@ fn lose(small: &Small, site: &SiteName) -> SiteLoss {
         let before = small.inventory.placement(&workload.name);
         let lacked = lacks(small, &small.inventory, workload, before);
         let lacks = lacks(&after, &after.inventory, workload, Some(&plan.placement));
-        if lacks[0] && !lacked[0] {
+        if lacks[0] && !lacked[0] && has(workload, CopyRole::Active) {
             would_not_fit.push(workload.name.clone());
         } else if lacks[1] && !lacked[1] {
             without_standby.push(workload.name.clone());
