@@ -196,7 +196,7 @@ impl AgentService for SiteAgents {
         let (state, excluded) = (self.node.read_stale().0, Excluded::at(&self.node));
         self.own(&state, cluster)?;
 
-        let all = state.desired(cluster).into_iter().map(|(workload, _)| {
+        let all = state.desired(cluster).map(|(workload, _)| {
             (workload.value.name.clone(), distrust::of(&state, &excluded, &workload.value, cluster))
         });
         Ok(all.filter(|(_, distrust)| !distrust.is_empty()).collect())
