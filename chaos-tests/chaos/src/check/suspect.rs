@@ -45,7 +45,9 @@ impl Suspect {
 
         let history = json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "history" }, "data": { "a": "b" } });
         spec["manifests"] = json!([spec["manifests"][0], history]);
-        (spec["standby"], spec["requirements"]["sites"]) = (standby, json!([]));
+        // Sealed manifests reach a further site only if it is named.
+        let sites = world.members().map(|(site, _)| format!("s{site}")).collect();
+        (spec["standby"], spec["requirements"]["sites"]) = (standby, sites);
         spec["data"] = json!({ "configMaps": ["history"] });
         apply(&spec)?;
 
@@ -88,10 +90,7 @@ impl Suspect {
         })?;
         self.expect_waiting(world)?;
 
-        let line = format!(
-            "failover {} --accept data-loss --accept no-standby --yes --no-wait",
-            self.name
-        );
+        let line = format!("failover {} --accept data-loss --yes --no-wait", self.name);
         until_blocking("the start on the owner's command", TIMEOUT, || {
             let said = world.desk.say(OWNER, world.any_node()?, &line)?;
             ensure!(self.has_left(world)?, "{said:?}");
