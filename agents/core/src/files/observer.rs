@@ -38,18 +38,19 @@ impl Observer {
         let all: Option<Vec<Status>> = log.volumes.keys().map(of).collect();
         self.silent_since = all.is_none().then(|| self.silent_since.unwrap_or(now));
 
+        let without_pods = |complete_until, trouble| FilesReport {
+            round: log.round,
+            complete_until,
+            trouble,
+            kept: known.kept,
+            ..Default::default()
+        };
+
         // The log has only the time at which the copy became current. Its owner needs the last one.
         if copy.cut_off_from().is_some() {
             let complete_until =
                 known.complete_until.map(|at| self.complete_until.unwrap_or(at).max(at));
-            let Files { trouble, kept, .. } = known;
-            let report = FilesReport {
-                round: log.round,
-                complete_until,
-                trouble,
-                kept,
-                ..Default::default()
-            };
+            let report = without_pods(complete_until, known.trouble);
             return is_last_news(log, known, &report).then_some(report);
         }
 
@@ -58,14 +59,7 @@ impl Observer {
             let is_late =
                 self.silent_since.is_some_and(|since| now.saturating_sub(since) > rpo / 2);
             let trouble = Some(FileTrouble::NotRunning);
-            let Files { complete_until, kept, .. } = known;
-            let report = FilesReport {
-                round: log.round,
-                complete_until,
-                trouble,
-                kept,
-                ..Default::default()
-            };
+            let report = without_pods(known.complete_until, trouble);
             return (is_late && !is_sender && known.trouble != trouble && log.handover.is_none())
                 .then_some(report);
         };

@@ -71,7 +71,7 @@ impl Observer {
         let measuring = &wanted.measuring;
         let measurements = match sample {
             Some(sample) if log.serving => of_primary(wanted, measuring, log, seen, sample),
-            // The log would ignore them, so they would be repeated for ever.
+            // The log ignores these measurements, so the agent would keep repeating them.
             _ if copy.cut_off_from().is_some() => [None, None],
             _ if is_standby => [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)],
             _ => [None, None],
