@@ -13,6 +13,8 @@ use verbund_model::{ClusterName, SecretName};
 pub struct Distrust {
     /// The excluded or suspended clusters that have a database of the workload.
     pub clusters: BTreeSet<ClusterName>,
+    /// Those of them that are excluded.
+    pub excluded: BTreeSet<ClusterName>,
     /// The cluster whose data counts, if it is excluded or suspended.
     pub source: Option<ClusterName>,
     pub has_excluded_standby: bool,

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::sync::Arc;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Observation, Postgres};
+use verbund_model::resource::{ApiKind, Millis, Observation, Postgres};
 use verbund_rules::{Image, Problem, TrustedKey};
 
 use crate::answers::ImageQuestion;
@@ -19,7 +20,7 @@ use crate::images::ImageAnswers;
 use crate::mirror::MirrorAnswers;
 use crate::object::{Object, ObjectKey, Scopes};
 use crate::observed::{Observed, ObservedCopy, ObservedVolume};
-use crate::postgres::DatabaseReading;
+use crate::postgres::{DatabaseReading, Exposure};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Measured {
@@ -241,26 +242,51 @@ pub trait Driver: Send + Sync + 'static {
         std::future::ready(Ok(()))
     }
 
-    /// Opens or closes the port at which other sites reach a database. Succeeds if there is none.
-    fn set_database_port(
+    /// Returns true if the port at which other sites reach a database is open, and was closed once
+    /// for each excluded cluster.
+    fn is_database_port_safe(
         &self,
         workload: &WorkloadName,
         data: &Postgres,
-        is_open: bool,
+        exposure: &Exposure,
+    ) -> impl Future<Output = Result<bool, Self::Error>> + Send {
+        let _ = (workload, data, exposure);
+        std::future::ready(Ok(true))
+    }
+
+    /// Closes that port. Returns since when it is closed, or `None` if it does not exist.
+    fn close_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        exposure: &Exposure,
+        now: Millis,
+    ) -> impl Future<Output = Result<Option<Millis>, Self::Error>> + Send {
+        let _ = (workload, data, exposure, now);
+        std::future::ready(Ok(None))
+    }
+
+    /// Opens it again. Fails while the database still accepts an earlier CA or password.
+    fn open_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        exposure: &Exposure,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
-        let _ = (workload, data, is_open);
+        let _ = (workload, data, exposure);
         std::future::ready(Ok(()))
     }
 
-    /// Ends the sessions of a database that do not come from the pods of its namespace. That of
-    /// `standby` stays, unless another one claims the same name.
+    /// Ends the sessions of a database that are older than `min_age`, and do not come from the pods
+    /// of workloads. That of `standby` stays, unless another one claims the same name.
     fn end_remote_sessions(
         &self,
         workload: &WorkloadName,
         data: &Postgres,
+        min_age: Duration,
         standby: Option<&str>,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
-        let _ = (workload, data, standby);
+        let _ = (workload, data, min_age, standby);
         std::future::ready(Ok(()))
     }
 

@@ -32,6 +32,8 @@ pub const ORPHAN: &str = "verbund.de/orphan";
 /// Annotation of a standby's namespace: the time after which nothing has arrived from an excluded
 /// or suspended site, in milliseconds since 1970.
 pub const CUT_OFF: &str = "verbund.de/cut-off";
+/// Annotation of a database's Service: since when its port is closed, and why.
+pub const CLOSED: &str = "verbund.de/closed";
 /// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel
 /// workload.
 pub const GENERATION: &str = "verbund.de/generation";

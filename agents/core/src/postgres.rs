@@ -27,7 +27,7 @@ use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replicatio
 
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
-pub use self::exposure::{CLOSED_PORT, exposed_credentials, trusted_standby};
+pub use self::exposure::{Exposure, exposure, trusted_standby};
 pub(crate) use self::exposure::{awaited_credentials, has_replaced};
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
@@ -136,11 +136,21 @@ impl<'a> Database<'a> {
         })
     }
 
-    /// Returns the excluded or suspended cluster that the `Cluster` in the API server follows.
-    pub(crate) fn distrusted_primary(&self) -> Option<&'a ClusterName> {
+    /// Returns the other cluster that the `Cluster` in the API server names as the primary.
+    fn followed(&self) -> Option<&'a ClusterName> {
         let primary = &self.live.as_ref()?["spec"]["replica"]["primary"];
-        let mut others = self.copy.distrust.clusters.iter().filter(|other| *other != self.here);
+        let mut others = self.replication()?.copies.keys().filter(|other| *other != self.here);
         others.find(|other| *primary == *objects::site_name(other))
+    }
+
+    fn is_distrusted(&self, cluster: &ClusterName) -> bool {
+        self.copy.distrust.clusters.contains(cluster)
+    }
+
+    /// Returns true if the `Cluster` in the API server would fetch rows from an excluded or
+    /// suspended cluster.
+    pub(crate) fn follows_distrusted(&self) -> bool {
+        self.followed().is_some_and(|other| self.is_distrusted(other) && self.has_stale_host(other))
     }
 
     fn local(&self, log: &Replication) -> Local {
@@ -176,7 +186,7 @@ impl<'a> Database<'a> {
         }
         let cause = self
             .lacks()
-            .or(self.seen.trouble.as_deref())
+            .or_else(|| self.seen.trouble.clone())
             .map(|cause| format!(": {cause}"))
             .unwrap_or_default();
         Some(format!("waiting until the database {} accepts writes{cause}", self.data().postgres))
@@ -187,7 +197,7 @@ impl<'a> Database<'a> {
         let log = self.replication().filter(|log| log.serving && log.loss_accepted.is_none())?;
         let can =
             self.copy.role == DesiredRole::Stopping && self.is_primary() && self.live.is_some();
-        log.follower().filter(|standby| can && !self.copy.distrust.clusters.contains(standby))
+        log.follower().filter(|standby| can && !self.is_distrusted(standby))
     }
 
     /// Returns true if the database keeps running while the rest of the workload is fenced.
@@ -327,25 +337,41 @@ impl<'a> Database<'a> {
     }
 
     /// Returns the reason if the `Cluster` must not be applied yet.
-    pub(crate) fn lacks(&self) -> Option<&'static str> {
+    pub(crate) fn lacks(&self) -> Option<String> {
         let Some(log) = self.replication() else {
-            return (!self.is_primary()).then_some("waiting until the primary accepts writes");
+            return (!self.is_primary())
+                .then(|| "waiting until the primary accepts writes".to_owned());
         };
         if self.is_primary() {
-            // A promotion ends the replication, so the last rows must arrive first.
-            let end =
-                self.promotion_token().and_then(sample::end_of).filter(|_| !self.is_promoted());
-            let is_behind =
-                end.is_some_and(|end| self.seen.sample.is_none_or(|sample| sample.position <= end));
-            return is_behind.then_some("waiting for the last rows of the old primary");
+            // Until the promotion, it is written only if the old primary's address must change.
+            let must_change = self.followed().is_some_and(|old| self.has_stale_host(old));
+            return (self.is_behind() && !must_change).then(|| self.awaited_rows());
         }
         if log.address(&log.primary).is_none() || (self.live.is_none() && !log.serving) {
-            return Some("waiting for the address of the primary");
+            return Some("waiting for the address of the primary".to_owned());
         }
         // A new Cluster would use the volumes of the old one.
         let is_clear = self.seen.claims == Some(0) && log.complete_until(self.here).is_none();
         (self.live.is_none() && !is_clear)
-            .then_some("waiting until the volumes of an earlier database are deleted")
+            .then(|| "waiting until the volumes of an earlier database are deleted".to_owned())
+    }
+
+    /// Returns true until the new primary of a move has replayed the last rows of the old one. A
+    /// promotion ends the replication, so they must arrive first.
+    fn is_behind(&self) -> bool {
+        let end = self.promotion_token().and_then(sample::end_of).filter(|_| !self.is_promoted());
+        end.is_some_and(|end| self.seen.sample.is_none_or(|sample| sample.position <= end))
+    }
+
+    fn awaited_rows(&self) -> String {
+        let (workload, here) = (&self.copy.workload, self.here);
+        match self.followed().filter(|old| self.is_distrusted(old)) {
+            None => "waiting for the last rows of the old primary".to_owned(),
+            Some(old) => format!(
+                "waiting for the last rows of {old}, whose site is excluded or suspended; if this lasts, wait \
+                 until it is resumed, or run \"verbund failover {workload} --to {here} --accept data-loss\""
+            ),
+        }
     }
 
     fn promotion_token(&self) -> Option<&'a str> {

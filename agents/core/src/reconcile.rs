@@ -336,12 +336,12 @@ impl Work<'_> {
             return;
         }
 
+        let follows_distrusted = context.database.is_some_and(Database::follows_distrusted);
         if copy.is_exclusive() {
             let stands_by = facts.is_some_and(|facts| fence::stands_by(facts, observed));
             // Without the lease, too, the database must not catch up with a distrusted primary.
             let is_held = given.right == Right::Held { generation: copy.generation };
-            let follows = context.database.and_then(Database::distrusted_primary);
-            if let Some(facts) = facts.filter(|_| follows.is_some() && !is_held) {
+            if let Some(facts) = facts.filter(|_| follows_distrusted && !is_held) {
                 return self.bar(facts, observed);
             }
 
@@ -385,8 +385,9 @@ impl Work<'_> {
             }
         }
 
-        if !facts.is_some_and(|facts| self.promote_stopped(copy, facts, observed, context)) {
-            self.activate(copy, facts, observed, context);
+        match facts.filter(|_| follows_distrusted) {
+            Some(facts) => self.detach_stopped(copy, facts, observed, context),
+            None => self.activate(copy, facts, observed, context),
         }
     }
 
@@ -438,8 +439,7 @@ impl Work<'_> {
         };
 
         // A demoted database follows the target of the move.
-        if context.database.and_then(Database::distrusted_primary).is_some() && !is_quiet(observed)
-        {
+        if context.database.is_some_and(Database::follows_distrusted) && !is_quiet(observed) {
             return self.bar(facts, observed);
         }
         if given.right == Right::None

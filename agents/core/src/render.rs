@@ -193,7 +193,7 @@ fn object(
     let references = references.filter(|_| !keeps_image);
     let lacks = lacks
         .or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
-    let lacks = lacks.or_else(|| database?.lacks().map(str::to_owned));
+    let lacks = lacks.or_else(|| database?.lacks());
 
     if key.namespace.is_some() {
         body["metadata"]["namespace"] = copy.workload.as_str().into();

@@ -15,6 +15,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_json::value::RawValue;
+use tokio::io::AsyncReadExt as _;
 use tokio::sync::OnceCell;
 use verbund_agent_core::{ObjectPage, names};
 use verbund_model::WorkloadName;
@@ -22,6 +23,8 @@ use verbund_model::WorkloadName;
 use crate::error::KubeError;
 
 const IMPERSONATE: HeaderName = HeaderName::from_static("impersonate-user");
+/// Maximum number of bytes that a command in a container may print.
+const MAX_OUTPUT: u64 = 65_536;
 /// Number of objects in one page of a list.
 const PAGE: u32 = 500;
 /// Maximum number of pages of one list: a million objects.
@@ -120,14 +123,15 @@ impl Server {
         Err(last)
     }
 
-    /// Runs a command in a container, with the workload's rights. Fails unless it exits with 0.
+    /// Runs a command in a container, with the workload's rights, and returns its output. Fails
+    /// unless it exits with 0.
     pub async fn exec(
         &self,
         workload: &WorkloadName,
         pod: &str,
         container: &str,
         command: &[&str],
-    ) -> Result<(), KubeError> {
+    ) -> Result<String, KubeError> {
         let what = format!("running {} in {workload}/{pod}", command.first().unwrap_or(&""));
         let (client, account) = (self.client.clone(), account(workload, &what)?);
         let impersonating = tower::service_fn(move |mut request: Request<Body>| {
@@ -138,18 +142,24 @@ impl Server {
         let pods: Api<Pod> = Api::default_namespaced(Client::new(impersonating, workload.as_str()));
 
         let ended = async {
-            let params = AttachParams::default().container(container).stdout(false);
+            let params = AttachParams::default().container(container).stderr(false);
             let process = pods.exec(pod, command.to_vec(), &params).await;
             let mut process = process.map_err(|error| KubeError::of(&what, error))?;
-            Ok(OptionFuture::from(process.take_status()).await.flatten())
+
+            let mut output = String::new();
+            if let Some(stdout) = process.stdout() {
+                let read = stdout.take(MAX_OUTPUT).read_to_string(&mut output).await;
+                read.map_err(|why| KubeError::Answer { what: what.clone(), why: why.to_string() })?;
+            }
+            Ok((OptionFuture::from(process.take_status()).await.flatten(), output))
         };
         let silent = |_| KubeError::Silent { what: what.clone(), seconds: self.timeout.as_secs() };
         let status: Result<_, KubeError> =
             tokio::time::timeout(self.timeout, ended).await.map_err(silent)?;
 
         match status? {
-            Some(status) if status.status.as_deref() == Some("Success") => Ok(()),
-            status => {
+            (Some(status), output) if status.status.as_deref() == Some("Success") => Ok(output),
+            (status, _) => {
                 let why = status.and_then(|status| status.message);
                 Err(KubeError::Answer { what, why: why.unwrap_or_else(|| "no result".to_owned()) })
             }

@@ -9,14 +9,14 @@ use kube::Client;
 use kube::api::PropagationPolicy;
 use serde_json::Value;
 use tokio::task::JoinSet;
-use verbund_agent_core::postgres::DatabaseReading;
+use verbund_agent_core::postgres::{DatabaseReading, Exposure};
 use verbund_agent_core::{
     ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
     MirrorAnswers, NamespaceState, Object, ObjectKey, ObjectPage, Observed, ObservedCopy,
     ObservedObject, ObservedPod, ObservedVolume, TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Postgres};
+use verbund_model::resource::{ApiKind, Millis, Postgres};
 use verbund_rules::{Image, Problem, TrustedKey};
 
 use crate::api::{As, Server};
@@ -24,10 +24,12 @@ use crate::connect::with_warnings;
 use crate::error::KubeError;
 use crate::images::{Configurations, Copies, Images};
 use crate::objects::{Objects, ObservedObjects, owned_by};
+use crate::port::Port;
+use crate::primary::Primary;
 use crate::registry::{Registries, SiteRegistry};
 use crate::watches::{self, Watched};
 use crate::{
-    database, events, logs, measure, pods, port, rules, snapshots, stop, stranded, volumes,
+    database, events, logs, measure, pods, rules, sessions, snapshots, stop, stranded, volumes,
 };
 
 #[derive(Clone, Debug)]
@@ -201,6 +203,17 @@ impl KubeDriver {
         // Fail only after all pods were tried.
         done.into_iter().collect()
     }
+
+    async fn port<'a>(
+        &'a self,
+        workload: &'a WorkloadName,
+        data: &'a Postgres,
+    ) -> Result<Option<Port<'a>>, KubeError> {
+        match self.namespace(workload).await? {
+            NamespaceState::Ours(_) => Port::read(&self.objects.server, workload, data).await,
+            _ => Ok(None),
+        }
+    }
 }
 
 impl Driver for KubeDriver {
@@ -337,28 +350,51 @@ impl Driver for KubeDriver {
         database::nudge(&self.objects.server, workload, data, mark).await
     }
 
-    async fn set_database_port(
+    async fn is_database_port_safe(
         &self,
         workload: &WorkloadName,
         data: &Postgres,
-        is_open: bool,
+        exposure: &Exposure,
+    ) -> Result<bool, KubeError> {
+        let port = self.port(workload, data).await?;
+        Ok(port.map_or(exposure.clusters.is_empty(), |port| port.is_safe(exposure)))
+    }
+
+    async fn close_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        exposure: &Exposure,
+        now: Millis,
+    ) -> Result<Option<Millis>, KubeError> {
+        let Some(port) = self.port(workload, data).await? else { return Ok(None) };
+        port.close(exposure, now).await.map(Some)
+    }
+
+    async fn open_database_port(
+        &self,
+        workload: &WorkloadName,
+        data: &Postgres,
+        exposure: &Exposure,
     ) -> Result<(), KubeError> {
-        if !matches!(self.namespace(workload).await?, NamespaceState::Ours(_)) {
-            return Ok(());
-        }
-        port::set(&self.objects.server, workload, data, is_open).await
+        let Some(port) = self.port(workload, data).await? else { return Ok(()) };
+        port.open(exposure).await
     }
 
     async fn end_remote_sessions(
         &self,
         workload: &WorkloadName,
         data: &Postgres,
+        min_age: Duration,
         standby: Option<&str>,
     ) -> Result<(), KubeError> {
-        if !matches!(self.namespace(workload).await?, NamespaceState::Ours(_)) {
-            return Ok(());
-        }
-        port::end_remote_sessions(&self.objects.server, workload, data, standby).await
+        let primary = Primary::find(&self.objects.server, workload, data).await?;
+        let Some(primary) = primary else { return Ok(()) };
+        let trusted = self.watched.workload_addresses().ok_or_else(|| KubeError::Answer {
+            what: "watching the pods".to_owned(),
+            why: "the first list is not complete yet".to_owned(),
+        })?;
+        sessions::end(&primary, &trusted, min_age, standby).await
     }
 
     async fn volumes(&self, workload: &WorkloadName) -> Result<Vec<ObservedVolume>, KubeError> {

@@ -1,5 +1,7 @@
 //! Reads the state of pods and their containers.
 
+use std::net::IpAddr;
+
 use serde_json::Value;
 use verbund_agent_core::files::protocol::{CHECK_CONTAINER, CONTAINER};
 use verbund_agent_core::role::{is_replica, is_standby_only};
@@ -51,6 +53,14 @@ pub fn is_bound(pod: &Value) -> bool {
 /// Returns the name of a pod's node. Empty if it has none.
 pub fn node(pod: &Value) -> &str {
     pod["spec"]["nodeName"].as_str().unwrap_or_default()
+}
+
+/// Returns the addresses of a pod. Omits that of its node, because forwarded connections use it too.
+pub fn addresses(pod: &Value) -> Vec<IpAddr> {
+    let is_live = ["Pending", "Running"].map(Some).contains(&pod["status"]["phase"].as_str());
+    let all = pod["status"]["podIPs"].as_array();
+    let own = all.filter(|_| is_live && pod["spec"]["hostNetwork"] != true).into_iter().flatten();
+    own.filter_map(|one| one["ip"].as_str()?.parse().ok()).collect()
 }
 
 /// Returns true if a pod only copies files between the sites.

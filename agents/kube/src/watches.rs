@@ -3,6 +3,7 @@
 mod standings;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -60,6 +61,7 @@ struct WatchedPod {
     live: bool,
     /// The node of the pod. Empty if it has none yet.
     node: String,
+    addresses: Vec<IpAddr>,
     /// The last status of the pod, if its workload is exclusive.
     last: Option<Value>,
 }
@@ -76,6 +78,14 @@ impl Watched {
             seen.live && is_foreign(namespace) && (seen.node.is_empty() || counts(&seen.node))
         });
         table.complete.then(|| pods.fold(Amounts::default(), |sum, (_, seen)| sum.plus(&seen.asks)))
+    }
+
+    /// Returns the addresses of the pods of all workloads, or `None` before the pods are known.
+    pub fn workload_addresses(&self) -> Option<BTreeSet<IpAddr>> {
+        let table = self.lock();
+        let ours =
+            table.pods.iter().filter(|((namespace, _), _)| table.workload(namespace).is_some());
+        table.complete.then(|| ours.flat_map(|(_, seen)| &seen.addresses).copied().collect())
     }
 
     /// Returns pods that vanished from a workload's namespace and may still run.
@@ -214,7 +224,7 @@ impl Table {
         let live = pod["status"]["phase"] != "Succeeded" && pod["status"]["phase"] != "Failed";
         let node = pod["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
         let asks = requests::of_pod(&pod["spec"], &Amounts::default());
-        Some((key, WatchedPod { asks, live, node, last: None }))
+        Some((key, WatchedPod { asks, live, node, addresses: pods::addresses(pod), last: None }))
     }
 
     /// Adds the pod's last status if the agent must know how the pod ends.

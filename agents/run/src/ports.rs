@@ -8,28 +8,26 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
-use tokio::time::Instant;
-use verbund_agent_core::postgres::{exposed_credentials, trusted_standby};
+use verbund_agent_core::postgres::{Exposure, exposure, trusted_standby};
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver, has_new_credentials};
 use verbund_model::WorkloadName;
-use verbund_model::resource::Postgres;
+use verbund_model::resource::{Millis, Postgres};
 use verbund_tls::Backoff;
 
 use crate::state::Shared;
 use crate::stored;
 
 const BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
-/// How long sessions can still begin behind a closed port. Proxies learn of it late, and PostgreSQL
-/// gives an open connection a minute to log in.
-const ENDING_TIME: Duration = Duration::from_secs(80);
-/// How long CloudNativePG gets to set new passwords. It does not report that.
-const SETTLING_TIME: Duration = Duration::from_secs(15);
-const READ_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long connections can still pass a closed port, because proxies learn of it late.
+const PROXY_DELAY: Duration = Duration::from_secs(20);
+/// How long a login can take: twice PostgreSQL's `authentication_timeout`. Only then does it show
+/// the session.
+const LOGIN_TIME: Duration = Duration::from_secs(120);
 
 #[derive(Clone, PartialEq, Eq)]
 struct Port {
     database: Postgres,
-    is_open: bool,
+    exposure: Exposure,
     /// The standby whose session may stay.
     standby: Option<String>,
 }
@@ -38,15 +36,19 @@ impl Port {
     /// Returns `None` if the port may stay as it is.
     fn of(copy: &DesiredCopy, before: Option<&Self>) -> Option<Self> {
         let database = copy.database.as_ref()?.data.clone();
-        let is_open = exposed_credentials(copy).is_empty();
         let is_used = matches!(copy.role, DesiredRole::Active | DesiredRole::Standby);
 
         // No new standby can have come through a closed port.
         let was_there = |name: &String| {
-            before.is_none_or(|before| before.is_open || before.standby.as_ref() == Some(name))
+            before.is_none_or(|before| before.may_open() || before.standby.as_ref() == Some(name))
         };
-        let standby = trusted_standby(copy).filter(|name| !is_open && was_there(name));
-        (is_used || !is_open).then_some(Self { database, is_open, standby })
+        let standby = trusted_standby(copy).filter(was_there);
+        let port = Self { database, exposure: exposure(copy), standby };
+        (is_used || !port.may_open()).then_some(port)
+    }
+
+    fn may_open(&self) -> bool {
+        self.exposure.known.is_empty()
     }
 }
 
@@ -87,63 +89,87 @@ pub(crate) async fn guard<D: Driver>(shared: Arc<Shared>, driver: Arc<D>) {
     }
 }
 
+/// Returns only once the port is open, because the operator may replace a closed Service.
 async fn enforce<D: Driver>(shared: &Shared, driver: &D, workload: WorkloadName, port: Port) {
-    if !port.is_open {
-        return keep_closed(driver, &workload, &port).await;
+    if !port.may_open() {
+        tracing::warn!(%workload,
+            "an excluded site knows the CA or a password of a database; closing it to other sites until its owner replaces them");
     }
 
+    let mut keeper =
+        Keeper { shared, driver, workload: &workload, port: &port, since: None, is_clear: false };
     let mut backoff = BACKOFF;
-    while !open(shared, driver, &workload, &port.database).await {
-        tokio::time::sleep(backoff.next_delay()).await;
-    }
-}
-
-/// Returns false if the database may still accept an exposed CA or password.
-async fn open<D: Driver>(
-    shared: &Shared,
-    driver: &D,
-    workload: &WorkloadName,
-    database: &Postgres,
-) -> bool {
-    match driver.database(workload, database, READ_TIMEOUT).await {
-        Ok(reading) if reading.is_closed() => {}
-        read => return read.is_ok(),
-    }
-
-    let Ok(Some(observed)) = stored::observe(driver, shared, workload).await else { return false };
-    let target = shared.target(workload);
-    let is_ready = |copy| has_new_credentials(copy, &observed, &target.context(shared));
-    if !target.copy.as_deref().is_some_and(is_ready) {
-        return false;
-    }
-
-    tokio::time::sleep(SETTLING_TIME).await;
-    let opened = driver.set_database_port(workload, database, true).await;
-    if let Err(error) = &opened {
-        tracing::warn!(%workload, %error, "cannot open a database to other sites yet; retrying");
-    }
-    opened.is_ok()
-}
-
-/// Never returns, because the operator may replace the Service.
-async fn keep_closed<D: Driver>(driver: &D, workload: &WorkloadName, port: &Port) {
-    tracing::warn!(%workload,
-        "an excluded site knows the CA or a password of a database; closing it to other sites until its owner replaces them");
-
-    let (mut backoff, mut closed_at, mut has_sessions) = (BACKOFF, None, true);
     loop {
-        let (began, standby) = (Instant::now(), port.standby.as_deref());
-        let mut done = driver.set_database_port(workload, &port.database, false).await;
-        if has_sessions {
-            done = done.and(driver.end_remote_sessions(workload, &port.database, standby).await);
-        }
-
-        match done {
-            Ok(()) => has_sessions = began < *closed_at.get_or_insert(began) + ENDING_TIME,
+        match keeper.step().await {
+            Ok(true) => return,
+            Ok(false) => {}
+            Err(error) if port.may_open() => {
+                tracing::info!(%workload, %error, "cannot open a database to other sites yet; retrying");
+            }
             Err(error) => {
                 tracing::warn!(%workload, %error, "cannot close a database to other sites; retrying");
             }
         }
         tokio::time::sleep(backoff.next_delay()).await;
+    }
+}
+
+struct Keeper<'a, D> {
+    shared: &'a Shared,
+    driver: &'a D,
+    workload: &'a WorkloadName,
+    port: &'a Port,
+    /// Since when the port is known to be closed.
+    since: Option<Millis>,
+    /// True once every session that can have come through the port has ended.
+    is_clear: bool,
+}
+
+impl<D: Driver> Keeper<'_, D> {
+    /// Returns true once the port is open.
+    async fn step(&mut self) -> Result<bool, D::Error> {
+        let (driver, workload, port) = (self.driver, self.workload, self.port);
+        let Port { database, exposure, .. } = port;
+        if port.may_open() && driver.is_database_port_safe(workload, database, exposure).await? {
+            return Ok(true);
+        }
+
+        self.keep_closed().await?;
+        let opens = port.may_open() && self.is_clear && self.has_new_secrets().await;
+        if opens {
+            driver.open_database_port(workload, database, exposure).await?;
+        }
+        Ok(opens)
+    }
+
+    async fn keep_closed(&mut self) -> Result<(), D::Error> {
+        let Port { database, exposure, standby } = self.port;
+        let (driver, workload, now) = (self.driver, self.workload, self.shared.clock.wall());
+        let closed = driver.close_database_port(workload, database, exposure, now).await;
+        match closed {
+            Ok(None) => return Ok(()),
+            Ok(since) => self.since = since,
+            Err(_) => {}
+        }
+
+        // While the port cannot be closed, any session may have come through it.
+        let since = self.since.unwrap_or(now);
+        let min_age = Duration::from_millis(now.saturating_sub(since)).saturating_sub(PROXY_DELAY);
+        let is_last = min_age > LOGIN_TIME;
+        if !(self.is_clear && is_last) {
+            self.is_clear = false;
+            driver.end_remote_sessions(workload, database, min_age, standby.as_deref()).await?;
+            self.is_clear = is_last;
+        }
+        closed.map(drop)
+    }
+
+    async fn has_new_secrets(&self) -> bool {
+        let observed = stored::observe(self.driver, self.shared, self.workload).await;
+        let Ok(Some(observed)) = observed else { return false };
+
+        let target = self.shared.target(self.workload);
+        let is_ready = |copy| has_new_credentials(copy, &observed, &target.context(self.shared));
+        target.copy.as_deref().is_some_and(is_ready)
     }
 }

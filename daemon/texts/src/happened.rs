@@ -155,8 +155,8 @@ const CHANGES: &[(&str, &str, &str)] = &[
     ),
     (
         EXCLUSION,
-        "moved because a site was excluded",
-        "umgezogen, weil ein Standort ausgeschlossen wurde",
+        "lost a copy because a site was excluded",
+        "hat eine Kopie verloren, weil ein Standort ausgeschlossen wurde",
     ),
     ("moved because of verdict", "moved because of verdict", "umgezogen wegen der Feststellung"),
 ];

@@ -6,34 +6,42 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
+use verbund_model::ClusterName;
 
 use super::{objects, passwords};
-use crate::desired::{DesiredCopy, DesiredRole, DesiredSecret};
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, DesiredSecret};
+use crate::distrust::Distrust;
 use crate::names;
 use crate::object::Object;
 use crate::observed::ObservedCopy;
 
-/// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
-/// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
-pub const CLOSED_PORT: &str = "verbund-closed";
+/// The ways in which excluded sites could reach a database.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Exposure {
+    /// The excluded clusters that have a copy of it. Their sessions outlast new secrets.
+    pub clusters: BTreeSet<ClusterName>,
+    /// The names of the Secrets with its CA and its passwords.
+    pub credentials: BTreeSet<String>,
+    /// Those of them that an excluded site knows.
+    pub known: BTreeSet<String>,
+}
 
-/// Returns the names of the Secrets with the CA or a password of a copy's database that an excluded
-/// site knows.
+/// Returns the exposure of a copy's database.
 #[must_use]
-pub fn exposed_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
-    let exposed = &copy.distrust.exposed;
-    let Some(wanted) = copy.database.as_ref().filter(|_| !exposed.is_empty()) else {
-        return BTreeSet::new();
-    };
+pub fn exposure(copy: &DesiredCopy) -> Exposure {
+    let Distrust { exposed, excluded, .. } = &copy.distrust;
+    let Some(DesiredDatabase { data, .. }) = &copy.database else { return Exposure::default() };
 
     let plain: Vec<Value> = copy.manifests.iter().map(|one| one.to_value()).collect();
     let sealed: Vec<(&DesiredSecret, Vec<Value>)> =
         copy.sealed_manifests.iter().map(|secret| (secret, bodies(secret))).collect();
     let all = plain.iter().chain(sealed.iter().flat_map(|(_, bodies)| bodies));
 
-    let mut credentials = passwords::secrets(all);
-    credentials.extend(["app", "superuser"].map(|user| format!("{}-{user}", wanted.data.postgres)));
-    credentials.extend(wanted.data.authority().map(|name| name.to_string()));
+    let is_own =
+        |body: &&Value| data.is_cluster(body) || body["spec"]["cluster"]["name"] == *data.postgres;
+    let mut credentials = passwords::secrets(all.filter(is_own));
+    credentials.extend(["app", "superuser"].map(|user| format!("{}-{user}", data.postgres)));
+    credentials.extend(data.authority().map(|name| name.to_string()));
 
     let is_exposed = |secret: &DesiredSecret| exposed.contains(&secret.name);
     let in_sealed = sealed.iter().filter(|(secret, _)| is_exposed(secret)).flat_map(|(_, all)| all);
@@ -43,8 +51,10 @@ pub fn exposed_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
     let known: BTreeSet<&str> = (in_sealed.chain(in_bundle).filter_map(name_of_credential))
         .chain(whole.map(|secret| secret.name.as_str()))
         .collect();
-    credentials.retain(|name| known.contains(name.as_str()) || copy.distrust.exposes_copied(name));
-    credentials
+    let is_known =
+        |name: &&String| known.contains(name.as_str()) || copy.distrust.exposes_copied(name);
+    let known = credentials.iter().filter(is_known).cloned().collect();
+    Exposure { clusters: excluded.clone(), credentials, known }
 }
 
 /// Returns true once the cluster has the values that replace the exposed ones. A standby gets its
@@ -81,9 +91,10 @@ pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
 /// Returns the reason if a standby cannot connect to the primary, because its port is closed.
 pub(crate) fn awaited_credentials(copy: &DesiredCopy) -> Option<String> {
     let log = copy.database.as_ref()?.replication.as_ref()?;
-    log.detached().filter(|_| copy.role == DesiredRole::Standby)?;
+    log.detached()
+        .filter(|_| copy.role == DesiredRole::Standby && !copy.distrust.exposed.is_empty())?;
 
-    let names = Vec::from_iter(exposed_credentials(copy));
+    let names = Vec::from_iter(exposure(copy).known);
     (!names.is_empty()).then(|| {
         format!(
             "the primary accepts no standby while an excluded site knows {}; replace them, see \"verbund describe exclusion\"",

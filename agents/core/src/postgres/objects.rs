@@ -150,11 +150,13 @@ impl Database<'_> {
 
     fn add_replication(&self, body: &mut Value) {
         let log = self.replication();
-        let primary = self.hands_over_to().or(log.map(|log| &log.primary)).unwrap_or(self.here);
+        let awaited = self.followed().filter(|_| self.is_behind());
+        let primary = self.hands_over_to().or(awaited).or(log.map(|log| &log.primary));
+        let primary = primary.unwrap_or(self.here);
         let standby = log.and_then(|log| log.standby.as_ref());
         let source = if primary == self.here { standby.unwrap_or(self.here) } else { primary };
         let mut replica = json!({ "self": site_name(self.here), "primary": site_name(primary), "source": site_name(source) });
-        if let Some(token) = self.promotion_token() {
+        if let Some(token) = self.promotion_token().filter(|_| awaited.is_none()) {
             replica["promotionToken"] = token.into();
         }
         set(body, &["spec", "replica"], replica);
@@ -167,11 +169,23 @@ impl Database<'_> {
         }
     }
 
-    fn external(&self, name: &str, cluster: &ClusterName) -> Value {
+    /// Returns the host and port of a cluster's database. Connections fail if it has no address, or
+    /// is excluded or suspended.
+    fn address(&self, cluster: &ClusterName) -> (&str, u16) {
         let address = self.replication().and_then(|log| log.address(cluster));
-        // Without an address, connections must fail.
-        let (host, port) =
-            address.map_or(("unknown.invalid", PORT), |address| (&address.host, address.port));
+        let address = address.filter(|_| !self.is_distrusted(cluster));
+        address.map_or(("unknown.invalid", PORT), |address| (&address.host, address.port))
+    }
+
+    /// Returns true if the `Cluster` in the API server has another host for a cluster than it should.
+    pub(super) fn has_stale_host(&self, cluster: &ClusterName) -> bool {
+        let all = self.live.iter().filter_map(|live| live["spec"]["externalClusters"].as_array());
+        let mut entries = all.flatten().filter(|entry| entry["name"] == *site_name(cluster));
+        entries.any(|entry| entry["connectionParameters"]["host"] != self.address(cluster).0)
+    }
+
+    fn external(&self, name: &str, cluster: &ClusterName) -> Value {
+        let (host, port) = self.address(cluster);
         let certificate = format!("{}-replication", self.data().postgres);
         json!({
             "name": name,

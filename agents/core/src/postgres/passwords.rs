@@ -13,20 +13,22 @@ use crate::object::{Object, ObjectKey};
 
 const RELOAD: &str = "cnpg.io/reload";
 
-/// Returns the names of the Secrets from which the `Cluster`s among these manifests take passwords.
+/// Returns the names of the Secrets from which the `Cluster`s and `DatabaseRole`s among these
+/// manifests take passwords.
 pub(crate) fn secrets<'a>(manifests: impl Iterator<Item = &'a Value>) -> BTreeSet<String> {
-    let is_cluster = |body: &&Value| {
-        body["kind"] == "Cluster" && ObjectKey::kind_of(body).group == Postgres::GROUP
+    let has_roles = |body: &&Value| {
+        (body["kind"] == "Cluster" || body["kind"] == "DatabaseRole")
+            && ObjectKey::kind_of(body).group == Postgres::GROUP
     };
 
     let mut all = BTreeSet::new();
-    for spec in manifests.filter(is_cluster).map(|body| &body["spec"]) {
+    for spec in manifests.filter(has_roles).map(|body| &body["spec"]) {
         let methods = spec["bootstrap"].as_object().into_iter().flat_map(|all| all.values());
         let roles = spec["managed"]["roles"].as_array().into_iter().flatten();
         let references = methods
             .map(|method| &method["secret"])
             .chain(roles.map(|role| &role["passwordSecret"]))
-            .chain([&spec["superuserSecret"]]);
+            .chain([&spec["superuserSecret"], &spec["passwordSecret"]]);
         all.extend(references.filter_map(|one| one["name"].as_str()).map(str::to_owned));
     }
     all

@@ -220,13 +220,6 @@ impl DatabaseReading {
         sidecars.filter_map(|container| container["name"].as_str().map(str::to_owned)).collect()
     }
 
-    /// Returns true if the port for other sites is closed.
-    #[must_use]
-    pub fn is_closed(&self) -> bool {
-        let ports = self.service.iter().filter_map(|service| service["spec"]["ports"].as_array());
-        ports.flatten().any(|port| port["targetPort"] == super::CLOSED_PORT)
-    }
-
     /// Returns the address of the load balancer. Without one, returns that of the pod's node with
     /// the node port.
     #[must_use]

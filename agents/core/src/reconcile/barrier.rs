@@ -55,35 +55,20 @@ impl Work<'_> {
         self.report(copy.epoch, CopyPhase::Starting { reason });
     }
 
-    /// Keeps the database of a new active copy stopped until it is promoted, because it would catch
-    /// up with a distrusted primary first. Returns false if it follows none.
-    pub(super) fn promote_stopped(
+    /// Keeps the database of a new active copy stopped until its `Cluster` no longer leads to a
+    /// distrusted primary. It would catch up with that one before its promotion.
+    pub(super) fn detach_stopped(
         &mut self,
         copy: &DesiredCopy,
         facts: &Facts,
         observed: &ObservedCopy,
         context: &Context<'_>,
-    ) -> bool {
-        let Some(database) = context.database else { return false };
-        let Some(old) = database.distrusted_primary() else { return false };
+    ) {
         self.fence_all_within(facts, None, observed, &Why::Distrusted, 0);
-
-        if database.lacks().is_some() {
-            let (workload, here) = (&copy.workload, context.cluster.name);
-            let reason = format!(
-                "the last rows of {old} may be missing, and its site is excluded or suspended; wait until it is \
-                 resumed, or run \"verbund failover {workload} --to {here} --accept data-loss\""
-            );
-            self.report(copy.epoch, CopyPhase::Failed { reason });
-            return true;
-        }
-
         self.keep_replicating(copy, observed, context);
-        self.report(
-            copy.epoch,
-            CopyPhase::Starting { reason: "promoting the database".to_owned() },
-        );
-        true
+
+        let reason = "detaching the database from an excluded or suspended site".to_owned();
+        self.report(copy.epoch, CopyPhase::Starting { reason });
     }
 
     /// Removes the pods that send or receive files, before anything but a fence.

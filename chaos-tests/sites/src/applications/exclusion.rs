@@ -1,6 +1,7 @@
 //! Exclusions and suspensions of sites that have real data (I7). The agent of an excluded site is
 //! killed first, as an intruder would do. So only the other site can end the copying.
 
+mod clients;
 mod document;
 mod evidence;
 
@@ -15,7 +16,8 @@ use verbund_kit::federation::COORDINATOR;
 use verbund_model::resource::Millis;
 use verbund_testbed::{DatabasePrograms, postgres_image};
 
-use self::document::{CLAIMS, NAME, RPO, document};
+use self::clients::Client;
+use self::document::{CLAIMS, FIRST_PASSWORD, NAME, RPO, document};
 use self::evidence::GRACE;
 use super::{Setting, Stage, Workload, client};
 use crate::Roles;
@@ -38,10 +40,14 @@ pub enum ExclusionCase {
     Suspension,
     /// The active site is excluded without a quorum, while the standby's agent is down.
     LateAgent,
+    /// The old site of a move is suspended before the new one has replayed its last rows.
+    Move,
     /// The standby's site is excluded.
     Standby,
     /// The standby's site is excluded without a quorum.
     StandbyWithoutQuorum,
+    /// The standby's site is excluded, and the secrets are replaced, while the active agent is down.
+    StandbyWithoutAgent,
 }
 
 impl ExclusionCase {
@@ -66,7 +72,8 @@ impl ExclusionCase {
     }
 
     async fn steps(self, trial: &mut Trial<'_>) -> Result<()> {
-        let is_source = !matches!(self, Self::Standby | Self::StandbyWithoutQuorum);
+        let is_source =
+            matches!(self, Self::Source | Self::Suspension | Self::LateAgent | Self::Move);
         let roles = Roles { active: SUSPECT, standby: CLEAN };
         trial.deploy(if is_source { roles } else { roles.swapped() }).await?;
 
@@ -77,8 +84,10 @@ impl ExclusionCase {
                 trial.exclude_source(Quorum::Lost).await
             }
             Self::LateAgent => trial.exclude_source(Quorum::LostWithAgent).await,
+            Self::Move => trial.suspend_during_move().await,
             Self::Standby => trial.exclude_standby(Quorum::Kept).await,
             Self::StandbyWithoutQuorum => trial.exclude_standby(Quorum::Lost).await,
+            Self::StandbyWithoutAgent => trial.replace_credentials_without_agent().await,
         }
     }
 }
@@ -98,17 +107,34 @@ fn now() -> Millis {
 struct Trial<'a>(Workload<'a>);
 
 impl Trial<'_> {
+    fn document(&self, password: &str) -> Result<Value> {
+        Ok(document(self.0.organisation(), &postgres_image()?, password))
+    }
+
+    fn apply(&self, document: &Value) -> Result<()> {
+        let file = self.0.cli().path("workload.json");
+        std::fs::write(&file, document.to_string())?;
+        self.0.apply(&file)
+    }
+
+    /// Applies a document while a member takes no new copies.
+    async fn apply_without(&self, member: usize, document: &Value) -> Result<()> {
+        let (site, cluster) = (&self.0.kit.sites[member].name, self.0.cluster_name(member)?);
+        self.0.cli().run(&["--context", site, "cluster", "cordon", &cluster])?;
+        self.apply(document)?;
+
+        // The clusters may not have reported CloudNativePG yet.
+        let name = document["metadata"]["name"].as_str().context("the document has no name")?;
+        let is_placed =
+            async || self.0.cluster(1 - member)?.kubectl(&["get", "namespace", name]).await;
+        step(&format!("{name} is placed"), is_placed).await?;
+        self.0.cli().run(&["--context", site, "cluster", "uncordon", &cluster]).map(drop)
+    }
+
     async fn deploy(&mut self, roles: Roles) -> Result<()> {
+        self.apply_without(roles.standby, &self.document(FIRST_PASSWORD)?).await?;
+
         let workload = &mut self.0;
-        let file = workload.cli().path("akte.json");
-        std::fs::write(&file, document(workload.organisation(), &postgres_image()?).to_string())?;
-
-        let (site, cluster) =
-            (workload.kit.sites[roles.standby].name.clone(), workload.cluster_name(roles.standby)?);
-        workload.cli().run(&["--context", &site, "cluster", "cordon", &cluster])?;
-        workload.apply(&file)?;
-        workload.cli().run(&["--context", &site, "cluster", "uncordon", &cluster])?;
-
         step("the Secret is created", async || workload.set_token(roles.active, "first").await)
             .await?;
         ensure!(workload.settled().await? == roles, "the copies are at other sites");
@@ -229,6 +255,38 @@ impl Trial<'_> {
         step("the Secret is restored", async || self.0.expect_token(CLEAN, "first").await).await
     }
 
+    async fn suspend_during_move(&mut self) -> Result<()> {
+        let (site, new) = (self.0.kit.sites[SUSPECT].name.clone(), self.0.cluster_name(CLEAN)?);
+        // The rows still reach its disk, and a restart ends the pause.
+        self.0.sql(CLEAN, "SELECT pg_wal_replay_pause()").await?;
+        self.0.run(&["move", NAME, "--to", &new, "--yes", "--no-wait"])?;
+        step("the new primary waits for the last rows", async || {
+            let placement = self.0.get(&["placements", NAME])?.to_string();
+            let status = self.0.shown(&["--lang", "en", "describe", "workload", NAME]) + &placement;
+            ensure!(status.contains("waiting for the last rows"), "{status}");
+            Ok(())
+        })
+        .await?;
+
+        let written = self.0.on_disk(SUSPECT, CLAIMS[1]).await?;
+        self.0.cli().run(&["--context", COORDINATOR, "suspend", "site", &site, "--yes"])?;
+        self.expect_new_rows().await?;
+        ensure!(written.is_subset(&self.0.rows(CLEAN, "true").await?), "LOST: rows");
+        ensure!(written.is_subset(&self.0.on_disk(CLEAN, CLAIMS[1]).await?), "LOST: files");
+
+        self.0.cli().run(&["--context", COORDINATOR, "resume", "site", &site])?;
+        self.0.settled().await.map(drop)
+    }
+
+    async fn expect_new_rows(&self) -> Result<()> {
+        let condition = format!("cluster = '{}'", self.0.cluster_name(CLEAN)?);
+        step("the application writes at the clean site", async || {
+            ensure!(!self.0.rows(CLEAN, &condition).await?.is_empty(), "no row yet");
+            Ok(())
+        })
+        .await
+    }
+
     async fn exclude_source(&mut self, quorum: Quorum) -> Result<()> {
         let copied = now();
         self.0.caught_up(CLEAN).await?;
@@ -248,15 +306,8 @@ impl Trial<'_> {
         ensure!(refused.code != 0, "a failover on suspect data needs no consent: {refused:?}");
         self.0.run(&["failover", NAME, "--yes", "--accept", "data-loss"])?;
 
-        let (old, new) = (self.0.cluster_name(SUSPECT)?, self.0.cluster_name(CLEAN)?);
-        step("the application writes at the clean site", async || {
-            let rows = self.0.rows(CLEAN, &format!("cluster = '{new}'")).await?;
-            ensure!(!rows.is_empty(), "no row yet");
-            Ok(())
-        })
-        .await?;
-
-        let of_old = format!("cluster = '{old}'");
+        self.expect_new_rows().await?;
+        let of_old = format!("cluster = '{}'", self.0.cluster_name(SUSPECT)?);
         let (written, arrived) =
             (self.0.rows(SUSPECT, &of_old).await?, self.0.rows(CLEAN, &of_old).await?);
         ensure!(written.range(..before).all(|row| arrived.contains(row)), "LOST: rows");
@@ -280,6 +331,7 @@ impl Trial<'_> {
     }
 
     async fn exclude_standby(&mut self, quorum: Quorum) -> Result<()> {
+        self.deploy_clients().await?;
         let cut = self.exclude(quorum).await?;
         sleep(WATCH).await;
         self.0.expect_cut(CLEAN, SUSPECT, cut).await?;
@@ -296,18 +348,19 @@ impl Trial<'_> {
             .await?;
         }
 
+        self.expect_session(Client::Member, false).await?;
+        self.begin_session(Client::Site).await?;
         self.restart(SUSPECT).await?;
         self.0.expect_cut(CLEAN, SUSPECT, cut).await?;
         self.expect_serving(CLEAN, since).await?;
 
-        // Its certificate is worthless once the CA is replaced, so the port opens again.
-        self.0.run(&["secret", "set", "db-sites-ca", "--workload", NAME, "--new-ca", "--yes"])?;
-        step("the database is open to other sites again", async || {
-            let port = self.0.field(CLEAN, "service/db-sites", ".spec.ports[0].targetPort").await?;
-            ensure!(port == "5432", "{port}");
-            Ok(())
-        })
-        .await?;
+        self.0.kill_agent(CLEAN)?;
+        self.0.revive(CLEAN)?;
+        self.replace_credentials(cut).await?;
+        self.expect_session(Client::Neighbour, true).await?;
+        self.expect_session(Client::Site, true).await?;
+
+        // The member's certificate is worthless now.
         sleep(WATCH).await;
         self.0.expect_cut(CLEAN, SUSPECT, cut).await?;
         self.delete_data().await

@@ -29,6 +29,7 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
     let source = state.inventory().data_source(name).or_else(ran);
 
     let databases = state.replication(name).into_iter().flat_map(|held| held.value.copies.keys());
+    let clusters: BTreeSet<_> = databases.filter(is_distrusted).cloned().collect();
     let standby = state.replication(name).and_then(|held| held.value.standby.as_ref());
     let standby = standby.or_else(|| state.data_copy(name)?.value.standby.as_ref());
 
@@ -38,7 +39,8 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
     let exposed = secrets.filter(|held| is_known_there(&held.value.exposed));
 
     Distrust {
-        clusters: databases.filter(is_distrusted).cloned().collect(),
+        excluded: clusters.iter().filter(|cluster| is_excluded(cluster)).cloned().collect(),
+        clusters,
         source: source.filter(is_distrusted).cloned(),
         has_excluded_standby: standby.is_some_and(is_excluded),
         exposed: exposed.map(|held| held.value.name.clone()).collect(),

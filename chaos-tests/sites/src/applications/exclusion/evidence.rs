@@ -48,9 +48,13 @@ impl Workload<'_> {
 
     /// Returns the times of the rows in a member's database that meet a condition.
     pub(super) async fn rows(&self, member: usize, condition: &str) -> Result<BTreeSet<Millis>> {
-        let query = format!("SELECT mark FROM rows WHERE {condition}");
+        Ok(times(&self.sql(member, &format!("SELECT mark FROM rows WHERE {condition}")).await?))
+    }
+
+    /// Runs a query as the superuser of a member's database.
+    pub(super) async fn sql(&self, member: usize, query: &str) -> Result<String> {
         let psql = ["exec", "db-1", "--container", "postgres", "--", "psql", "-AtX", "app", "-c"];
-        Ok(times(&self.kubectl(member, &[&psql[..], &[&query]].concat()).await?))
+        self.kubectl(member, &[&psql[..], &[query]].concat()).await
     }
 
     /// Returns the longest time since `since` in which the application got no row acknowledged.

@@ -5,7 +5,7 @@ use verbund_model::resource::DataReport;
 use super::*;
 use crate::desired::SecretText;
 use crate::distrust::Distrust;
-use crate::postgres::{exposed_credentials, trusted_standby};
+use crate::postgres::{exposure, trusted_standby};
 
 fn distrusting_beta() -> Distrust {
     let (clusters, source) = ([cluster("beta")].into(), Some(cluster("beta")));
@@ -79,24 +79,51 @@ fn namespace_opens_only_after_the_promotion() {
     assert!(!site.pods().is_empty());
 }
 
-#[test]
-fn move_does_not_fetch_last_rows_from_a_distrusted_site() {
+/// The position of the old primary's last checkpoint.
+const LAST_ROWS: u64 = 0x300_0028;
+
+/// Returns the target of a move whose old site is distrusted before a sample has shown its last rows.
+fn target_of_move() -> Site {
     let mut site = Site::standby();
     site.copy.distrust = Distrust { source: None, ..distrusting_beta() };
     site.seen.sample = None;
-    let token = BASE64.encode(
-        br#"{"redoWalFile":"000000010000000000000003","latestCheckpointREDOLocation":"0/3000028"}"#,
-    );
-    let actions = site.follow(
-        DesiredRole::Active,
-        2,
-        Replication { token: Some(token), lineage: 10, ..promoted_log() },
-    );
+    let token = Some(BASE64.encode(br#"{"latestCheckpointREDOLocation":"0/3000028"}"#));
+    let actions =
+        site.follow(DesiredRole::Active, 2, Replication { token, lineage: 10, ..promoted_log() });
 
-    assert!(site.pods().is_empty());
-    assert!(
-        matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("failover"))
-    );
+    let stops = |action: &Action| matches!(action.act, Act::DeletePods { grace: 0 });
+    assert!(actions.iter().any(stops));
+    assert!(!site.spec().to_string().contains("31002"), "it has the old primary's address");
+    assert_eq!(site.pods(), ["db-0"]);
+    site
+}
+
+fn replay(site: &mut Site, position: u64) -> Vec<Action> {
+    site.seen.sample = Some(Sample { position, ..REPLICA });
+    site.run()
+}
+
+#[test]
+fn move_ends_without_its_distrusted_source_if_the_last_rows_are_here() {
+    let mut site = target_of_move();
+    assert_eq!(site.spec()["replica"]["primary"], "verbund-site-beta");
+
+    replay(&mut site, LAST_ROWS + 1);
+    assert_eq!(site.spec()["replica"]["primary"], "verbund-site-alpha");
+    assert!(site.spec()["replica"]["promotionToken"].is_string());
+}
+
+#[test]
+fn move_fetches_missing_rows_only_after_the_suspension() {
+    let mut site = target_of_move();
+    let actions = replay(&mut site, LAST_ROWS);
+    assert!(format!("{:?}", phase(&actions)).contains("verbund failover wohngeld --to alpha"));
+
+    site.copy.distrust = Distrust::default();
+    site.run();
+    assert!(site.spec().to_string().contains("31002"));
+    assert_eq!(site.spec()["replica"]["primary"], "verbund-site-beta");
+    assert!(site.spec()["replica"]["promotionToken"].is_null());
 }
 
 #[test]
@@ -136,8 +163,26 @@ fn only_exposed_credentials_close_the_port() {
         [("db-sites-ca", "db-sites-ca"), ("password", "login"), ("copy-of-db-app", "db-app")];
     for (exposed, wanted) in cases.into_iter().chain([("mail", ""), ("user", "")]) {
         site.copy.distrust.exposed = [exposed.parse().unwrap()].into();
-        assert_eq!(String::from_iter(exposed_credentials(&site.copy)), wanted, "{exposed}");
+        assert_eq!(String::from_iter(exposure(&site.copy).known), wanted, "{exposed}");
     }
+}
+
+#[test]
+fn credentials_are_those_of_the_replicated_database() {
+    let object = |kind: &str, name: &str, spec: Value| {
+        let body = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
+        Document::from_value(&body).unwrap()
+    };
+    let role = |cluster: &str| {
+        let spec = json!({ "cluster": { "name": cluster }, "passwordSecret": { "name": format!("role-of-{cluster}") } });
+        object("DatabaseRole", cluster, spec)
+    };
+    let other = object("Cluster", "cache", json!({ "superuserSecret": { "name": "cache-admin" } }));
+
+    let mut site = Site::primary();
+    site.copy.manifests = [other, role("cache"), role("db")].into();
+    let found = Vec::from_iter(exposure(&site.copy).credentials);
+    assert_eq!(found, ["db-app", "db-sites-ca", "db-superuser", "role-of-db"]);
 }
 
 #[test]
