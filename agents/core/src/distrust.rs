@@ -13,7 +13,7 @@ use verbund_model::{ClusterName, SecretName};
 pub struct Distrust {
     /// The excluded or suspended clusters that have a database of the workload.
     pub clusters: BTreeSet<ClusterName>,
-    /// Those of them that are excluded.
+    /// The excluded ones among `clusters`.
     pub excluded: BTreeSet<ClusterName>,
     /// The cluster whose data counts, if it is excluded or suspended.
     pub source: Option<ClusterName>,

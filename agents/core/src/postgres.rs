@@ -33,7 +33,7 @@ pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
 pub use self::sample::{
-    DatabaseReading, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name,
+    DatabaseReading, PORT, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name,
 };
 use self::tracker::Tracker;
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
@@ -343,7 +343,7 @@ impl<'a> Database<'a> {
                 .then(|| "waiting until the primary accepts writes".to_owned());
         };
         if self.is_primary() {
-            // Until the promotion, it is written only if the old primary's address must change.
+            // Before the promotion, apply the Cluster only to change the old primary's address.
             let must_change = self.followed().is_some_and(|old| self.has_stale_host(old));
             return (self.is_behind() && !must_change).then(|| self.awaited_rows());
         }
@@ -368,8 +368,8 @@ impl<'a> Database<'a> {
         match self.followed().filter(|old| self.is_distrusted(old)) {
             None => "waiting for the last rows of the old primary".to_owned(),
             Some(old) => format!(
-                "waiting for the last rows of {old}, whose site is excluded or suspended; if this lasts, wait \
-                 until it is resumed, or run \"verbund failover {workload} --to {here} --accept data-loss\""
+                "waiting for the last rows of {old}, whose site is excluded or suspended; missing rows arrive \
+                 only when the site is resumed. To start without them, run \"verbund failover {workload} --to {here} --accept data-loss\""
             ),
         }
     }

@@ -15,7 +15,7 @@ use crate::api::{As, Server};
 use crate::error::KubeError;
 use crate::primary::Primary;
 
-/// A database could otherwise keep the agent busy for minutes. PostgreSQL's default is 4,096.
+/// Limits the work for one hash, which the database's owner controls. PostgreSQL's default is 4,096.
 const MAX_ITERATIONS: u32 = 1_000_000;
 
 /// Secrets of a database, by name.
@@ -60,7 +60,7 @@ impl<'a> Credentials<'a> {
         }
         for name in roles {
             if !self.has_password(&primary, name).await? {
-                return Err(failed(format!("the role {name} has an earlier password")));
+                return Err(failed(format!("the role {name} still has its old password")));
             }
         }
         Ok(())

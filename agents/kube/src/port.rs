@@ -6,7 +6,7 @@ use kube::api::{Patch, PatchParams};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use verbund_agent_core::names;
-use verbund_agent_core::postgres::{Exposure, service_name};
+use verbund_agent_core::postgres::{Exposure, PORT, service_name};
 use verbund_model::resource::{Millis, Postgres};
 use verbund_model::{ClusterName, WorkloadName};
 
@@ -14,7 +14,6 @@ use crate::api::{As, Server, built};
 use crate::credentials::Credentials;
 use crate::error::KubeError;
 
-const POSTGRES_PORT: u16 = 5432;
 /// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
 /// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
 const CLOSED_PORT: &str = "verbund-closed";
@@ -54,16 +53,17 @@ impl<'a> Port<'a> {
         }))
     }
 
-    /// The owner may have replaced all secrets while no agent ran. The sessions are still there then.
+    /// Returns true if the port is open, and was closed once for each excluded cluster. A cluster
+    /// still has its sessions if the owner has replaced the secrets while no agent ran.
     pub fn is_safe(&self, exposure: &Exposure) -> bool {
-        let is_open = self.redirected(&[json!(CLOSED_PORT)], &Value::Null).is_empty();
+        let is_open = self.ports().all(|port| port["targetPort"] != CLOSED_PORT);
         is_open && self.record.since.is_none() && exposure.clusters.is_subset(&self.record.clusters)
     }
 
     /// Returns since when the port is closed.
     pub async fn close(&self, exposure: &Exposure, now: Millis) -> Result<Millis, KubeError> {
         // The owner's template may name the target, as CloudNativePG does in its pods.
-        let open = [json!(POSTGRES_PORT), json!("postgresql")];
+        let open = [json!(PORT), json!("postgresql")];
         let ports = self.redirected(&open, &json!(CLOSED_PORT));
         let since = self.record.since.filter(|_| ports.is_empty()).unwrap_or(now);
 
@@ -84,15 +84,18 @@ impl<'a> Port<'a> {
         let current = Credentials::read(self.server, self.workload, &exposure.credentials).await?;
         current.check(self.data, &self.record.roles).await?;
 
-        let ports = self.redirected(&[json!(CLOSED_PORT)], &json!(POSTGRES_PORT));
+        let ports = self.redirected(&[json!(CLOSED_PORT)], &json!(PORT));
         self.write(ports, &Record { clusters: self.record.clusters.clone(), ..Record::default() })
             .await
     }
 
+    fn ports(&self) -> impl Iterator<Item = &Value> {
+        self.service["spec"]["ports"].as_array().into_iter().flatten()
+    }
+
     /// Returns a patch for each port whose target is one of `from`.
     fn redirected(&self, from: &[Value], to: &Value) -> Vec<Value> {
-        let ports = self.service["spec"]["ports"].as_array().into_iter().flatten();
-        let ports = ports.filter(|port| from.contains(&port["targetPort"]));
+        let ports = self.ports().filter(|port| from.contains(&port["targetPort"]));
         ports.map(|port| json!({ "port": port["port"], "targetPort": to })).collect()
     }
 

@@ -9,7 +9,7 @@ use crate::api::{As, Server};
 use crate::error::KubeError;
 use crate::pods;
 
-/// Other instances do not matter, because a primary restarts when it becomes a replica.
+/// The primary's pod. A former primary has restarted as a replica, so it has no old sessions.
 pub struct Primary<'a> {
     server: &'a Server,
     workload: &'a WorkloadName,

@@ -89,7 +89,8 @@ pub(crate) async fn guard<D: Driver>(shared: Arc<Shared>, driver: Arc<D>) {
     }
 }
 
-/// Returns only once the port is open, because the operator may replace a closed Service.
+/// Runs until the port is open. It checks a closed port repeatedly, because the operator may replace
+/// the Service.
 async fn enforce<D: Driver>(shared: &Shared, driver: &D, workload: WorkloadName, port: Port) {
     if !port.may_open() {
         tracing::warn!(%workload,

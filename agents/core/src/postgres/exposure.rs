@@ -18,11 +18,11 @@ use crate::observed::ObservedCopy;
 /// The ways in which excluded sites could reach a database.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Exposure {
-    /// The excluded clusters that have a copy of it. Their sessions outlast new secrets.
+    /// The excluded clusters that have a copy of it. Replacing secrets does not end their sessions.
     pub clusters: BTreeSet<ClusterName>,
     /// The names of the Secrets with its CA and its passwords.
     pub credentials: BTreeSet<String>,
-    /// Those of them that an excluded site knows.
+    /// The `credentials` that an excluded site knows.
     pub known: BTreeSet<String>,
 }
 

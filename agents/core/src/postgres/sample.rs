@@ -8,7 +8,7 @@ use serde_json::Value;
 use verbund_model::resource::{Address, Millis, Postgres, WalEnd};
 
 /// The port of PostgreSQL.
-pub(super) const PORT: u16 = 5432;
+pub const PORT: u16 = 5432;
 /// A setting of PostgreSQL: the `application_name` of the standby.
 pub(super) const STANDBY: &str = "verbund.standby";
 /// A setting of PostgreSQL: the round in which commits began to wait. It shows that this
