@@ -266,14 +266,14 @@ pub trait Driver: Send + Sync + 'static {
         std::future::ready(Ok(None))
     }
 
-    /// Opens it again. Fails while the database still accepts an earlier CA or password.
+    /// Opens it again. Fails until the database uses the CA and the passwords in `credentials`.
     fn open_database_port(
         &self,
         workload: &WorkloadName,
         data: &Postgres,
-        exposure: &Exposure,
+        credentials: &BTreeSet<String>,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send {
-        let _ = (workload, data, exposure);
+        let _ = (workload, data, credentials);
         std::future::ready(Ok(()))
     }
 

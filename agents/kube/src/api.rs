@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_json::value::RawValue;
-use tokio::io::AsyncReadExt as _;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::OnceCell;
 use verbund_agent_core::{ObjectPage, names};
 use verbund_model::WorkloadName;
@@ -124,13 +124,14 @@ impl Server {
     }
 
     /// Runs a command in a container, with the workload's rights, and returns its output. Fails
-    /// unless it exits with 0.
+    /// unless it exits with 0. The command sees no end of its input, so it must exit by itself.
     pub async fn exec(
         &self,
         workload: &WorkloadName,
         pod: &str,
         container: &str,
         command: &[&str],
+        input: &str,
     ) -> Result<String, KubeError> {
         let what = format!("running {} in {workload}/{pod}", command.first().unwrap_or(&""));
         let (client, account) = (self.client.clone(), account(workload, &what)?);
@@ -142,14 +143,18 @@ impl Server {
         let pods: Api<Pod> = Api::default_namespaced(Client::new(impersonating, workload.as_str()));
 
         let ended = async {
-            let params = AttachParams::default().container(container).stderr(false);
+            let params = AttachParams::default().container(container).stdin(true).stderr(false);
             let process = pods.exec(pod, command.to_vec(), &params).await;
             let mut process = process.map_err(|error| KubeError::of(&what, error))?;
 
-            let mut output = String::new();
-            if let Some(stdout) = process.stdout() {
-                let read = stdout.take(MAX_OUTPUT).read_to_string(&mut output).await;
-                read.map_err(|why| KubeError::Answer { what: what.clone(), why: why.to_string() })?;
+            let failed = |why: std::io::Error| KubeError::Answer {
+                what: what.clone(),
+                why: why.to_string(),
+            };
+            let (mut stdin, mut output) = (process.stdin(), String::new());
+            if let Some((stdin, stdout)) = stdin.as_mut().zip(process.stdout()) {
+                stdin.write_all(input.as_bytes()).await.map_err(failed)?;
+                stdout.take(MAX_OUTPUT).read_to_string(&mut output).await.map_err(failed)?;
             }
             Ok((OptionFuture::from(process.take_status()).await.flatten(), output))
         };

@@ -41,32 +41,35 @@ impl<'a> Credentials<'a> {
         Ok(Self { server, workload, secrets })
     }
 
-    /// Returns the roles for which they have a password.
-    pub fn roles(&self) -> impl Iterator<Item = String> {
-        self.secrets.values().map(role).filter(|role| !role.is_empty())
+    /// Returns the role for which a Secret has a password. Empty if there is none.
+    pub fn role_of(&self, name: &str) -> String {
+        self.secrets.get(name).map(role).unwrap_or_default()
     }
 
-    /// Fails unless the database has loaded their CA, and each of `roles` has one of their passwords
-    /// or none.
-    pub async fn check(&self, data: &Postgres, roles: &BTreeSet<String>) -> Result<(), KubeError> {
-        let what = format!("checking the database {}/{}", self.workload, data.postgres);
-        let failed = |why: String| KubeError::Answer { what: what.clone(), why };
-        let primary = Primary::find(self.server, self.workload, data).await?;
-        let primary = primary.ok_or_else(|| failed("its primary does not run".to_owned()))?;
+    /// Returns the reason unless the database has loaded their CA, and each of `roles` has one of
+    /// their passwords or none.
+    pub async fn missing(
+        &self,
+        data: &Postgres,
+        roles: &BTreeSet<String>,
+    ) -> Result<Option<String>, KubeError> {
+        let Some(primary) = Primary::find(self.server, self.workload, data).await? else {
+            return Ok(Some("its primary does not run".to_owned()));
+        };
 
         let authority = data.authority().and_then(|name| self.secrets.get(name.as_str()));
         if !has_authority(&primary, authority.unwrap_or(&Value::Null)).await? {
-            return Err(failed("it has not loaded the new CA".to_owned()));
+            return Ok(Some("it has not loaded the new CA".to_owned()));
         }
         for name in roles {
             if !self.has_password(&primary, name).await? {
-                return Err(failed(format!("the role {name} still has its old password")));
+                return Ok(Some(format!("the role {name} still has its old password")));
             }
         }
-        Ok(())
+        Ok(None)
     }
 
-    /// Compares in the agent, because the API server's audit log has the commands that run in pods.
+    /// Compares in the agent, because PostgreSQL may write a query with a password to its log.
     async fn has_password(&self, primary: &Primary<'_>, name: &str) -> Result<bool, KubeError> {
         let query = format!(
             "SELECT rolpassword FROM pg_authid WHERE rolcanlogin AND convert_to(rolname, 'UTF8') = decode('{}', 'hex')",

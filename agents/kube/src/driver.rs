@@ -375,10 +375,10 @@ impl Driver for KubeDriver {
         &self,
         workload: &WorkloadName,
         data: &Postgres,
-        exposure: &Exposure,
+        credentials: &BTreeSet<String>,
     ) -> Result<(), KubeError> {
         let Some(port) = self.port(workload, data).await? else { return Ok(()) };
-        port.open(exposure).await
+        port.open(credentials).await
     }
 
     async fn end_remote_sessions(
@@ -394,7 +394,7 @@ impl Driver for KubeDriver {
             what: "watching the pods".to_owned(),
             why: "the first list is not complete yet".to_owned(),
         })?;
-        sessions::end(&primary, &trusted, min_age, standby).await
+        sessions::end(&primary, trusted, min_age, standby).await
     }
 
     async fn volumes(&self, workload: &WorkloadName) -> Result<Vec<ObservedVolume>, KubeError> {

@@ -1,10 +1,11 @@
-//! Reads the events about a workload's objects.
+//! Reads and writes the events about a workload's objects.
 
-use serde_json::Value;
-use verbund_agent_core::ClusterEvent;
+use kube::api::{Patch, PatchParams};
+use serde_json::{Value, json};
+use verbund_agent_core::{ClusterEvent, names};
 use verbund_model::WorkloadName;
 
-use crate::api::As;
+use crate::api::{As, Server, built};
 use crate::error::KubeError;
 use crate::objects::Objects;
 
@@ -13,11 +14,41 @@ pub async fn read(
     objects: &Objects,
     workload: &WorkloadName,
 ) -> Result<Vec<ClusterEvent>, KubeError> {
-    let path = format!("/api/v1/namespaces/{workload}/events");
-    let listed = objects.server.list(As::Workload(workload), &path, None).await?;
+    let listed = objects.server.list(As::Workload(workload), &path(workload), None).await?;
     let mut events: Vec<ClusterEvent> = listed.iter().map(event).collect();
     events.sort_by_key(|event| event.time);
     Ok(events)
+}
+
+/// Writes a warning about an object. It replaces an earlier one with the same reason.
+pub async fn warn(
+    server: &Server,
+    workload: &WorkloadName,
+    object: &Value,
+    reason: &str,
+    message: &str,
+) -> Result<(), KubeError> {
+    let about = object["metadata"]["name"].as_str().unwrap_or_default();
+    let name = format!("{about}.{}", reason.to_lowercase());
+    let event = json!({
+        "apiVersion": "v1", "kind": "Event", "metadata": { "name": name },
+        "involvedObject": { "kind": object["kind"], "name": about, "namespace": workload },
+        "type": "Warning", "reason": reason, "message": message,
+        "lastTimestamp": format!("{:.0}", jiff::Timestamp::now()),
+    });
+
+    let (what, params) =
+        (format!("writing the event {name}"), PatchParams::apply(names::FIELD_MANAGER));
+    let request = kube::core::Request::new(path(workload)).patch(
+        &name,
+        &params.force(),
+        &Patch::Apply(event),
+    );
+    server.call::<Value>(As::Workload(workload), &what, built(&what, request)?).await.map(drop)
+}
+
+fn path(workload: &WorkloadName) -> String {
+    format!("/api/v1/namespaces/{workload}/events")
 }
 
 /// Converts an event. New events have their count in a series, old ones have a count field, and

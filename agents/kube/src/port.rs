@@ -1,6 +1,6 @@
 //! Closes and opens the port at which other sites reach a database.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use kube::api::{Patch, PatchParams};
 use serde::{Deserialize, Serialize};
@@ -13,6 +13,7 @@ use verbund_model::{ClusterName, WorkloadName};
 use crate::api::{As, Server, built};
 use crate::credentials::Credentials;
 use crate::error::KubeError;
+use crate::events;
 
 /// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
 /// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
@@ -23,8 +24,9 @@ const CLOSED_PORT: &str = "verbund-closed";
 struct Record {
     /// `None` while the port is open.
     since: Option<Millis>,
-    /// The roles whose passwords an excluded site has known since then.
-    roles: BTreeSet<String>,
+    /// The Secrets that an excluded site has known since then, each with its role once that is
+    /// read. The owner may delete them before the port opens.
+    exposed: BTreeMap<String, Option<String>>,
     /// The excluded clusters for which the port was ever closed.
     clusters: BTreeSet<ClusterName>,
 }
@@ -67,26 +69,50 @@ impl<'a> Port<'a> {
         let ports = self.redirected(&open, &json!(CLOSED_PORT));
         let since = self.record.since.filter(|_| ports.is_empty()).unwrap_or(now);
 
-        // The port closes even if the Secrets cannot be read.
-        let known = Credentials::read(self.server, self.workload, &exposure.known).await;
         let mut record = Record { since: Some(since), ..self.record.clone() };
-        record.roles.extend(known.iter().flat_map(Credentials::roles));
         record.clusters.extend(exposure.clusters.iter().cloned());
+        for name in &exposure.known {
+            record.exposed.entry(name.clone()).or_default();
+        }
+
+        // Closing must not wait for the Secrets, so a later call reads them.
+        if ports.is_empty()
+            && let Err(error) = self.add_roles(&mut record).await
+        {
+            tracing::warn!(workload = %self.workload, %error, "cannot read the Secrets of a closed database; retrying");
+        }
 
         if record != self.record {
             self.write(ports, &record).await?;
         }
-        known.map(|_| since)
+        Ok(since)
     }
 
-    /// Fails while the database still accepts an earlier CA or password.
-    pub async fn open(self, exposure: &Exposure) -> Result<(), KubeError> {
-        let current = Credentials::read(self.server, self.workload, &exposure.credentials).await?;
-        current.check(self.data, &self.record.roles).await?;
+    /// Fails until the database uses the CA and the passwords in these Secrets, and tells its owner.
+    pub async fn open(self, credentials: &BTreeSet<String>) -> Result<(), KubeError> {
+        let mut record = self.record.clone();
+        self.add_roles(&mut record).await?;
+        let roles = record.exposed.into_values().flatten().filter(|role| !role.is_empty());
+
+        let current = Credentials::read(self.server, self.workload, credentials).await?;
+        if let Some(why) = current.missing(self.data, &roles.collect()).await? {
+            let message = format!("The database stays closed to other sites, because {why}.");
+            events::warn(self.server, self.workload, &self.service, "Closed", &message).await?;
+            return Err(KubeError::Answer { what: "checking the database".to_owned(), why });
+        }
 
         let ports = self.redirected(&[json!(CLOSED_PORT)], &json!(PORT));
-        self.write(ports, &Record { clusters: self.record.clusters.clone(), ..Record::default() })
-            .await
+        self.write(ports, &Record { clusters: record.clusters, ..Record::default() }).await
+    }
+
+    async fn add_roles(&self, record: &mut Record) -> Result<(), KubeError> {
+        let unread = record.exposed.iter().filter(|(_, role)| role.is_none());
+        let unread: BTreeSet<String> = unread.map(|(name, _)| name.clone()).collect();
+        let secrets = Credentials::read(self.server, self.workload, &unread).await?;
+        record
+            .exposed
+            .extend(unread.iter().map(|name| (name.clone(), Some(secrets.role_of(name)))));
+        Ok(())
     }
 
     fn ports(&self) -> impl Iterator<Item = &Value> {

@@ -43,7 +43,9 @@ impl<'a> Primary<'a> {
     pub async fn query(&self, query: &str) -> Result<String, KubeError> {
         // No function of the owner may run with the rights of the superuser.
         let target = "dbname=postgres user=postgres options=-csearch_path=pg_catalog";
-        let command = ["psql", "-AtX", "-d", target, "-c", query];
-        self.server.exec(self.workload, &self.pod, "postgres", &command).await
+        let command = ["psql", "-AtX", "-d", target, "-v", "ON_ERROR_STOP=1"];
+        // A query with thousands of addresses would be too long for an argument.
+        let input = format!("{query};\n\\q\n");
+        self.server.exec(self.workload, &self.pod, "postgres", &command, &input).await
     }
 }

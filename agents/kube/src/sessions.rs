@@ -11,35 +11,25 @@ use crate::primary::Primary;
 /// the site's load balancer.
 pub async fn end(
     primary: &Primary<'_>,
-    trusted: &BTreeSet<IpAddr>,
+    mut trusted: BTreeSet<IpAddr>,
     min_age: Duration,
     standby: Option<&str>,
 ) -> Result<(), KubeError> {
-    let is_remote = |one: &IpAddr| {
-        !(one.is_loopback() || trusted.contains(one) || primary.local_addresses.contains(one))
-    };
-    let all = primary.query("SELECT DISTINCT client_addr FROM pg_stat_activity").await?;
-    let remote =
-        Vec::from_iter(all.lines().filter(|one| one.parse().is_ok_and(|one| is_remote(&one))));
-
-    if !remote.is_empty() {
-        primary.query(&ending(&remote.join(","), min_age, standby)).await?;
-    }
-    Ok(())
-}
-
-fn ending(addresses: &str, min_age: Duration, standby: Option<&str>) -> String {
+    trusted.extend(&primary.local_addresses);
+    let trusted = Vec::from_iter(trusted.iter().map(IpAddr::to_string)).join(",");
     // The name is made from that of a cluster, which has no quotes.
     let follows = standby.map_or_else(
         || "false".to_owned(),
         |name| format!("backend_type = 'walsender' AND application_name = '{name}'"),
     );
-    format!(
-        "WITH remote AS (SELECT pid, backend_start, {follows} AS follows \
-         FROM pg_stat_activity WHERE client_addr = ANY ('{{{addresses}}}'::inet[])) \
+
+    let query = format!(
+        "WITH remote AS (SELECT pid, backend_start, {follows} AS follows FROM pg_stat_activity \
+         WHERE client_addr <> ALL ('{{::1}}' || '{{{trusted}}}'::inet[]) AND NOT client_addr << '127.0.0.0/8') \
          SELECT count(pg_terminate_backend(pid)) FROM remote \
          WHERE backend_start <= now() - interval '{} ms' \
          AND (NOT follows OR (SELECT count(*) FROM remote WHERE follows) > 1)",
         min_age.as_millis()
-    )
+    );
+    primary.query(&query).await.map(drop)
 }

@@ -1,14 +1,14 @@
 //! Keeps an excluded site out of databases: closes their ports for other sites while it knows a CA
 //! or a password, and ends the sessions that it may have (I7).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt as _;
 use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
-use verbund_agent_core::postgres::{Exposure, exposure, trusted_standby};
+use verbund_agent_core::postgres::{Exposure, credentials, exposure, trusted_standby};
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver, has_new_credentials};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Millis, Postgres};
@@ -136,11 +136,11 @@ impl<D: Driver> Keeper<'_, D> {
         }
 
         self.keep_closed().await?;
-        let opens = port.may_open() && self.is_clear && self.has_new_secrets().await;
-        if opens {
-            driver.open_database_port(workload, database, exposure).await?;
+        if !(port.may_open() && self.is_clear) {
+            return Ok(false);
         }
-        Ok(opens)
+        let Some(credentials) = self.new_credentials().await else { return Ok(false) };
+        driver.open_database_port(workload, database, &credentials).await.map(|()| true)
     }
 
     async fn keep_closed(&mut self) -> Result<(), D::Error> {
@@ -165,12 +165,12 @@ impl<D: Driver> Keeper<'_, D> {
         closed.map(drop)
     }
 
-    async fn has_new_secrets(&self) -> bool {
-        let observed = stored::observe(self.driver, self.shared, self.workload).await;
-        let Ok(Some(observed)) = observed else { return false };
-
+    /// Returns the names of the database's Secrets, once the cluster has their current values.
+    async fn new_credentials(&self) -> Option<BTreeSet<String>> {
+        let observed = stored::observe(self.driver, self.shared, self.workload).await.ok()??;
         let target = self.shared.target(self.workload);
-        let is_ready = |copy| has_new_credentials(copy, &observed, &target.context(self.shared));
-        target.copy.as_deref().is_some_and(is_ready)
+        let copy = target.copy.as_deref()?;
+        has_new_credentials(copy, &observed, &target.context(self.shared))
+            .then(|| credentials(copy))
     }
 }

@@ -215,6 +215,32 @@ impl<D: Driver> Reconciler<D> {
 
     /// Checks a workload and acts. Returns `None` if it is neither wanted nor present.
     async fn check(&self, name: WorkloadName, stops: bool) -> Option<Pace> {
+        tokio::select! {
+            biased;
+            never = self.stop_cut_off_standby(&name) => never,
+            pace = self.observe_and_act(name.clone(), stops) => pace,
+        }
+    }
+
+    /// Stops the pods of a standby whose source is excluded or suspended, while its objects are still
+    /// being read. A busy cluster needs seconds for that, in which more data would arrive.
+    async fn stop_cut_off_standby(&self, name: &WorkloadName) -> ! {
+        let target = self.shared.target(name);
+        // A standby is ready only in its own namespace. The check ends that phase.
+        let is_ready = |copy: &DesiredCopy| {
+            copy.cut_off_from().is_some()
+                && self.outbox.phase_of(name, copy.epoch) == Some(CopyPhase::Ready)
+        };
+
+        while target.copy.as_deref().is_some_and(is_ready) {
+            let (workload, act) = (name.clone(), Act::DeletePods { grace: 0 });
+            self.each(&[&Action { workload, act, why: Why::Distrusted }], &target).await;
+            tokio::time::sleep(HEAD_START).await;
+        }
+        std::future::pending().await
+    }
+
+    async fn observe_and_act(&self, name: WorkloadName, stops: bool) -> Option<Pace> {
         let turns = &self.turns;
         let _acting = if stops { None } else { Some(turns.acting.acquire().await) };
         let observing = if stops { &turns.observing_to_stop } else { &turns.observing };

@@ -40,6 +40,7 @@ pub struct Simulated {
     changed: Arc<Notify>,
     activity: watch::Sender<()>,
     webhook: Arc<Mutex<Webhook>>,
+    observation_time: Arc<Mutex<Duration>>,
 }
 
 #[derive(Default)]
@@ -60,6 +61,7 @@ impl Simulated {
             changed: Arc::default(),
             activity: watch::Sender::new(()),
             webhook: Arc::default(),
+            observation_time: Arc::default(),
         }
     }
 
@@ -116,6 +118,11 @@ impl Simulated {
     /// these kinds hangs.
     pub fn hang_applies_of<const N: usize>(&self, kinds: [&str; N]) {
         self.webhook().kinds = kinds.map(str::to_owned).into();
+    }
+
+    /// Makes each reading of a workload's state take this long, as in a busy cluster.
+    pub fn slow_observations(&self, time: Duration) {
+        *self.observation_time.lock().unwrap_or_else(PoisonError::into_inner) = time;
     }
 
     /// Returns the number of applies that hang now.
@@ -273,6 +280,11 @@ impl Driver for Simulated {
         &self,
         wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>,
     ) -> Result<Observed, ApiError> {
+        let time = *self.observation_time.lock().unwrap_or_else(PoisonError::into_inner);
+        if !time.is_zero() {
+            tokio::time::sleep(time).await;
+        }
+
         let mut world = self.reached()?;
         world.observations += wanted.len();
         let mut observed = Observed::new();

@@ -10,7 +10,6 @@ use verbund_model::ClusterName;
 
 use super::{objects, passwords};
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, DesiredSecret};
-use crate::distrust::Distrust;
 use crate::names;
 use crate::object::Object;
 use crate::observed::ObservedCopy;
@@ -20,41 +19,48 @@ use crate::observed::ObservedCopy;
 pub struct Exposure {
     /// The excluded clusters that have a copy of it. Replacing secrets does not end their sessions.
     pub clusters: BTreeSet<ClusterName>,
-    /// The names of the Secrets with its CA and its passwords.
-    pub credentials: BTreeSet<String>,
-    /// The `credentials` that an excluded site knows.
+    /// The [`credentials`] that an excluded site knows.
     pub known: BTreeSet<String>,
 }
 
-/// Returns the exposure of a copy's database.
 #[must_use]
 pub fn exposure(copy: &DesiredCopy) -> Exposure {
-    let Distrust { exposed, excluded, .. } = &copy.distrust;
-    let Some(DesiredDatabase { data, .. }) = &copy.database else { return Exposure::default() };
+    Exposure { clusters: copy.distrust.excluded.clone(), known: known_credentials(copy) }
+}
 
-    let plain: Vec<Value> = copy.manifests.iter().map(|one| one.to_value()).collect();
-    let sealed: Vec<(&DesiredSecret, Vec<Value>)> =
-        copy.sealed_manifests.iter().map(|secret| (secret, bodies(secret))).collect();
-    let all = plain.iter().chain(sealed.iter().flat_map(|(_, bodies)| bodies));
-
+/// Returns the names of the Secrets with the CA and the passwords of a copy's database.
+#[must_use]
+pub fn credentials(copy: &DesiredCopy) -> BTreeSet<String> {
+    let Some(DesiredDatabase { data, .. }) = &copy.database else { return BTreeSet::new() };
+    let plain = copy.manifests.iter().map(|one| one.to_value());
     let is_own =
-        |body: &&Value| data.is_cluster(body) || body["spec"]["cluster"]["name"] == *data.postgres;
-    let mut credentials = passwords::secrets(all.filter(is_own));
-    credentials.extend(["app", "superuser"].map(|user| format!("{}-{user}", data.postgres)));
-    credentials.extend(data.authority().map(|name| name.to_string()));
+        |body: &Value| data.is_cluster(body) || body["spec"]["cluster"]["name"] == *data.postgres;
+    let own =
+        Vec::from_iter(plain.chain(copy.sealed_manifests.iter().flat_map(bodies)).filter(is_own));
+
+    let mut all = passwords::secrets(own.iter());
+    all.extend(["app", "superuser"].map(|user| format!("{}-{user}", data.postgres)));
+    all.extend(data.authority().map(|name| name.to_string()));
+    all
+}
+
+fn known_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
+    let exposed = &copy.distrust.exposed;
+    if exposed.is_empty() {
+        return BTreeSet::new();
+    }
 
     let is_exposed = |secret: &DesiredSecret| exposed.contains(&secret.name);
-    let in_sealed = sealed.iter().filter(|(secret, _)| is_exposed(secret)).flat_map(|(_, all)| all);
-    let in_bundle = plain.iter().filter(|_| copy.bundle().is_some_and(is_exposed));
-    let whole = copy.secrets.iter().filter(|secret| is_exposed(secret));
+    let in_sealed = copy.sealed_manifests.iter().filter(|one| is_exposed(one)).flat_map(bodies);
+    let in_bundle = copy.manifests.iter().filter(|_| copy.bundle().is_some_and(is_exposed));
+    let manifests = Vec::from_iter(in_sealed.chain(in_bundle.map(|one| one.to_value())));
+    let whole = copy.secrets.iter().filter(|one| is_exposed(one)).map(|one| one.name.as_str());
+    let known: BTreeSet<&str> =
+        manifests.iter().filter_map(name_of_credential).chain(whole).collect();
 
-    let known: BTreeSet<&str> = (in_sealed.chain(in_bundle).filter_map(name_of_credential))
-        .chain(whole.map(|secret| secret.name.as_str()))
-        .collect();
-    let is_known =
-        |name: &&String| known.contains(name.as_str()) || copy.distrust.exposes_copied(name);
-    let known = credentials.iter().filter(is_known).cloned().collect();
-    Exposure { clusters: excluded.clone(), credentials, known }
+    let mut all = credentials(copy);
+    all.retain(|name| known.contains(name.as_str()) || copy.distrust.exposes_copied(name));
+    all
 }
 
 /// Returns true once the cluster has the values that replace the exposed ones. A standby gets its
@@ -91,10 +97,9 @@ pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
 /// Returns the reason if a standby cannot connect to the primary, because its port is closed.
 pub(crate) fn awaited_credentials(copy: &DesiredCopy) -> Option<String> {
     let log = copy.database.as_ref()?.replication.as_ref()?;
-    log.detached()
-        .filter(|_| copy.role == DesiredRole::Standby && !copy.distrust.exposed.is_empty())?;
+    log.detached().filter(|_| copy.role == DesiredRole::Standby)?;
 
-    let names = Vec::from_iter(exposure(copy).known);
+    let names = Vec::from_iter(known_credentials(copy));
     (!names.is_empty()).then(|| {
         format!(
             "the primary accepts no standby while an excluded site knows {}; replace them, see \"verbund describe exclusion\"",

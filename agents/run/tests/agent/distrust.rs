@@ -11,7 +11,7 @@ use verbund_model::resource::{CopyPhase, FenceLevel, Mode};
 use crate::desk::{Fixture, copy, deployment};
 
 fn standby(is_cut_off: bool) -> DesiredCopy {
-    let mut replica = deployment("");
+    let mut replica = deployment("start=1500");
     replica["metadata"]["annotations"] = json!({ names::ROLE: "both" });
 
     let mode = Mode::Exclusive { fence: FenceLevel::Data };
@@ -40,6 +40,23 @@ async fn agent_that_cannot_register_stops_replicas_until_the_end_of_a_suspension
     fixture.cut_watches(false);
     fixture.want([standby(false)]);
     fixture.until(|f| f.pods("a") == 1).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn replicas_stop_before_a_busy_cluster_is_read() {
+    let fixture = Fixture::new();
+    fixture.want([standby(false)]);
+    let _agent = fixture.start();
+    fixture.until(|f| f.phase("a") == Some((0, CopyPhase::Ready))).await;
+    assert!(fixture.serving("a").is_some());
+
+    fixture.cluster.slow_observations(Duration::from_secs(5));
+    fixture.want([standby(true)]);
+    for _ in 0..20 {
+        tokio::time::sleep(Duration::from_millis(500)).await;
+        assert_eq!(fixture.serving("a"), None);
+    }
+    assert_eq!(fixture.pods("a"), 0);
 }
 
 #[tokio::test(start_paused = true)]

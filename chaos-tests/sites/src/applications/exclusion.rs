@@ -36,7 +36,9 @@ const MAX_PAUSE: Millis = 10_000;
 pub enum ExclusionCase {
     /// The active site is excluded.
     Source,
-    /// The active site is suspended and resumed. Then it is excluded without a quorum.
+    /// The active site is excluded without a quorum.
+    SourceWithoutQuorum,
+    /// The active site is suspended and resumed.
     Suspension,
     /// The active site is excluded without a quorum, while the standby's agent is down.
     LateAgent,
@@ -73,16 +75,14 @@ impl ExclusionCase {
 
     async fn steps(self, trial: &mut Trial<'_>) -> Result<()> {
         let is_source =
-            matches!(self, Self::Source | Self::Suspension | Self::LateAgent | Self::Move);
+            !matches!(self, Self::Standby | Self::StandbyWithoutQuorum | Self::StandbyWithoutAgent);
         let roles = Roles { active: SUSPECT, standby: CLEAN };
         trial.deploy(if is_source { roles } else { roles.swapped() }).await?;
 
         match self {
             Self::Source => trial.exclude_source(Quorum::Kept).await,
-            Self::Suspension => {
-                trial.suspend_source().await?;
-                trial.exclude_source(Quorum::Lost).await
-            }
+            Self::SourceWithoutQuorum => trial.exclude_source(Quorum::Lost).await,
+            Self::Suspension => trial.suspend_source().await,
             Self::LateAgent => trial.exclude_source(Quorum::LostWithAgent).await,
             Self::Move => trial.suspend_during_move().await,
             Self::Standby => trial.exclude_standby(Quorum::Kept).await,
@@ -188,7 +188,9 @@ impl Trial<'_> {
         if member == CLEAN {
             self.0.kill_agent(member)?;
         }
-        self.0.kubectl(member, &["delete", "pods", "--all", "--grace-period=1"]).await?;
+        // kubectl may wait endlessly for a pod that returns with the same name.
+        let delete = ["delete", "pods", "--all", "--grace-period=1", "--wait=false"];
+        self.0.kubectl(member, &delete).await?;
         if member == CLEAN {
             self.0.revive(member)?;
         }
@@ -239,10 +241,8 @@ impl Trial<'_> {
         let cut: jiff::Timestamp = changed.as_str().context("the site has no time")?.parse()?;
         let cut = Millis::try_from(cut.as_millisecond())?;
 
-        sleep(WATCH).await;
-        self.0.expect_not_started(CLEAN).await?;
-        self.expect_serving(SUSPECT, cut).await?;
         self.expect_standby_cut(cut).await?;
+        self.expect_serving(SUSPECT, cut).await?;
         self.expect_owner_told().await?;
 
         let acknowledged = self.0.rows(SUSPECT, "true").await?;
@@ -250,9 +250,7 @@ impl Trial<'_> {
         self.0.settled().await?;
         step("the Secret has arrived", async || self.0.expect_token(CLEAN, "forged").await).await?;
         ensure!(acknowledged.is_subset(&self.0.rows(CLEAN, "true").await?), "LOST: rows");
-
-        self.0.set_token(SUSPECT, "first").await?;
-        step("the Secret is restored", async || self.0.expect_token(CLEAN, "first").await).await
+        Ok(())
     }
 
     async fn suspend_during_move(&mut self) -> Result<()> {

@@ -252,6 +252,12 @@ async fn names_leave_an_excluded_site_without_a_quorum() {
 
     let (_, file) = federation.draw_up(2, &["--accept", "quorum-loss"]).unwrap();
     federation.sites[1].kill().unwrap();
-    federation.hand_in(0, &file, "1s").unwrap();
-    until_true("a name still led to the excluded site", || leads_to(&[0, 1]));
+    let said = federation.hand_in(0, &file, "1s").unwrap();
+    assert_eq!(federation.recorded_directives(0).unwrap().len(), 1, "{said:?}");
+
+    // The two other sites may have found the killed one lost before the exclusion.
+    let has_left = |found: Vec<String>| found.contains(&ingress(0)) && !found.contains(&ingress(2));
+    until_true("a name still led to the excluded site", || {
+        has_left(addresses(ports[0], hosts[0])) && has_left(addresses(named.port, hosts[1]))
+    });
 }

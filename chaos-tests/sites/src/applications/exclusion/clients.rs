@@ -122,6 +122,9 @@ impl Trial<'_> {
         self.log_in(Client::Site, FIRST_PASSWORD).await.context("the lock has no effect")?;
         ensure!(self.log_in(Client::Member, FIRST_PASSWORD).await.is_err(), "ARRIVED: a login");
 
+        let events = self.0.shown(&["get", "events", NAME]);
+        ensure!(events.contains("role report still has its old password"), "{events}");
+
         let unlock = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'lock'";
         self.0.sql(CLEAN, unlock).await?;
         self.expect_open().await

@@ -20,17 +20,23 @@ pub(super) const RPO: u64 = 60;
 const ROWS: &str = r#"trap 'exit 0' TERM
 mkfifo /marks/pipe
 add() {
-  psql -qAtX -c "SET synchronous_commit = $2" -c "INSERT INTO rows (writer, cluster) VALUES ('$1', '$VERBUND_CLUSTER') RETURNING mark"
+  while :; do
+    printf '%s\n' "SET synchronous_commit = $2;" \
+      "INSERT INTO rows (writer, cluster) VALUES ('$1', '$VERBUND_CLUSTER') RETURNING mark" '\watch 0.2' | psql -qAtX
+    sleep 0.2
+  done
 }
-while :; do add application on >/dev/null; sleep 0.2; done &
-while :; do add intruder local; sleep 0.2; done >/marks/pipe &
+add application on >/dev/null &
+add intruder local >/marks/pipe &
 wait"#;
 /// It has its own image. Beside that of PostgreSQL, the volumes would seem to hold a database, and
 /// every failover would wait for a person anyway.
 const FILES: &str = r#"trap 'exit 0' TERM
 mkfifo /marks/pipe
 while read -r mark; do
-  echo "$mark" | tee "/uploads/$mark" | dd of="/archive/$mark" conv=fsync status=none
+  case $mark in at-*) ;; *) continue ;; esac
+  echo "$mark" >"/uploads/$mark"
+  dd if="/uploads/$mark" of="/archive/$mark" conv=fsync status=none
 done </marks/pipe &
 wait"#;
 const IDLE: &str = "trap 'exit 0' TERM; while :; do sleep 1; done";

@@ -5,7 +5,7 @@ use verbund_model::resource::DataReport;
 use super::*;
 use crate::desired::SecretText;
 use crate::distrust::Distrust;
-use crate::postgres::{exposure, trusted_standby};
+use crate::postgres::{credentials, exposure, trusted_standby};
 
 fn distrusting_beta() -> Distrust {
     let (clusters, source) = ([cluster("beta")].into(), Some(cluster("beta")));
@@ -181,7 +181,7 @@ fn credentials_are_those_of_the_replicated_database() {
 
     let mut site = Site::primary();
     site.copy.manifests = [other, role("cache"), role("db")].into();
-    let found = Vec::from_iter(exposure(&site.copy).credentials);
+    let found = Vec::from_iter(credentials(&site.copy));
     assert_eq!(found, ["db-app", "db-sites-ca", "db-superuser", "role-of-db"]);
 }
 
