@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_json::value::RawValue;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::OnceCell;
 use verbund_agent_core::{ObjectPage, names};
 use verbund_model::WorkloadName;
@@ -143,7 +143,7 @@ impl Server {
         let pods: Api<Pod> = Api::default_namespaced(Client::new(impersonating, workload.as_str()));
 
         let ended = async {
-            let params = AttachParams::default().container(container).stdin(true).stderr(false);
+            let params = AttachParams::default().container(container).stdin(true);
             let process = pods.exec(pod, command.to_vec(), &params).await;
             let mut process = process.map_err(|error| KubeError::of(&what, error))?;
 
@@ -151,22 +151,26 @@ impl Server {
                 what: what.clone(),
                 why: why.to_string(),
             };
-            let (mut stdin, mut output) = (process.stdin(), String::new());
-            if let Some((stdin, stdout)) = stdin.as_mut().zip(process.stdout()) {
+            let mut stdin = process.stdin();
+            if let Some(stdin) = &mut stdin {
                 stdin.write_all(input.as_bytes()).await.map_err(failed)?;
-                stdout.take(MAX_OUTPUT).read_to_string(&mut output).await.map_err(failed)?;
             }
-            Ok((OptionFuture::from(process.take_status()).await.flatten(), output))
+            let printed = tokio::try_join!(printed(process.stdout()), printed(process.stderr()));
+            let printed = printed.map_err(failed)?;
+            Ok((OptionFuture::from(process.take_status()).await.flatten(), printed))
         };
         let silent = |_| KubeError::Silent { what: what.clone(), seconds: self.timeout.as_secs() };
         let status: Result<_, KubeError> =
             tokio::time::timeout(self.timeout, ended).await.map_err(silent)?;
 
         match status? {
-            (Some(status), output) if status.status.as_deref() == Some("Success") => Ok(output),
-            (status, _) => {
+            (Some(status), (output, _)) if status.status.as_deref() == Some("Success") => {
+                Ok(output)
+            }
+            (status, (_, errors)) => {
                 let why = status.and_then(|status| status.message);
-                Err(KubeError::Answer { what, why: why.unwrap_or_else(|| "no result".to_owned()) })
+                let why = format!("{} {errors}", why.as_deref().unwrap_or("no result"));
+                Err(KubeError::Answer { what, why: why.trim().to_owned() })
             }
         }
     }
@@ -270,6 +274,15 @@ impl Server {
 
         Err(KubeError::Answer { what, why: "the list has too many pages".to_owned() })
     }
+}
+
+/// Returns what a command has printed to one of its streams.
+async fn printed(stream: Option<impl AsyncRead + Unpin>) -> std::io::Result<String> {
+    let mut bytes = Vec::new();
+    if let Some(stream) = stream {
+        stream.take(MAX_OUTPUT).read_to_end(&mut bytes).await?;
+    }
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Returns the user name of a workload's ServiceAccount.

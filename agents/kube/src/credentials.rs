@@ -7,6 +7,7 @@ use std::num::NonZeroU32;
 use aws_lc_rs::{hmac, pbkdf2};
 use data_encoding::{BASE64, HEXLOWER};
 use md5::{Digest as _, Md5};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::WorkloadName;
 use verbund_model::resource::Postgres;
@@ -17,6 +18,17 @@ use crate::primary::Primary;
 
 /// Limits the work for one hash, which the database's owner controls. PostgreSQL's default is 4,096.
 const MAX_ITERATIONS: u32 = 1_000_000;
+const FINGERPRINT_ITERATIONS: NonZeroU32 = NonZeroU32::new(4_096).unwrap();
+
+/// What the agent remembers of a Secret that an excluded site knows.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Exposed {
+    /// Empty for a CA, and for a Secret that does not exist.
+    role: String,
+    /// The log takes a sealed secret for new if any value in it has changed, so the agent compares
+    /// the values themselves.
+    fingerprint: Option<String>,
+}
 
 /// Secrets of a database, by name.
 pub struct Credentials<'a> {
@@ -41,18 +53,36 @@ impl<'a> Credentials<'a> {
         Ok(Self { server, workload, secrets })
     }
 
-    /// Returns the role for which a Secret has a password. Empty if there is none.
-    pub fn role_of(&self, name: &str) -> String {
-        self.secrets.get(name).map(role).unwrap_or_default()
+    pub fn exposed(&self, name: &str) -> Exposed {
+        let of =
+            |secret| Exposed { role: role(secret), fingerprint: Some(self.fingerprint(secret)) };
+        self.secrets.get(name).map(of).unwrap_or_default()
     }
 
-    /// Returns the reason unless the database has loaded their CA, and each of `roles` has one of
-    /// their passwords or none.
+    /// Returns a slow hash of the password or the CA's key.
+    fn fingerprint(&self, secret: &Value) -> String {
+        let values = [value(secret, "password"), value(secret, "ca.key")].concat();
+        let salt = format!("{}/{}", self.workload, role(secret));
+        server_key(values.trim_ascii(), salt.as_bytes(), FINGERPRINT_ITERATIONS)
+    }
+
+    /// Returns why the port must stay closed, or `None` if the database accepts nothing that was
+    /// exposed.
     pub async fn missing(
         &self,
         data: &Postgres,
-        roles: &BTreeSet<String>,
+        exposed: &[&Exposed],
     ) -> Result<Option<String>, KubeError> {
+        let is_known = |secret: &Value| {
+            let fingerprint = Some(self.fingerprint(secret));
+            exposed.iter().any(|one| one.fingerprint == fingerprint)
+        };
+        if let Some((name, _)) = self.secrets.iter().find(|(_, secret)| is_known(secret)) {
+            return Ok(Some(format!(
+                "an excluded site still knows the value of the Secret {name}"
+            )));
+        }
+
         let Some(primary) = Primary::find(self.server, self.workload, data).await? else {
             return Ok(Some("its primary does not run".to_owned()));
         };
@@ -61,7 +91,7 @@ impl<'a> Credentials<'a> {
         if !has_authority(&primary, authority.unwrap_or(&Value::Null)).await? {
             return Ok(Some("it has not loaded the new CA".to_owned()));
         }
-        for name in roles {
+        for name in exposed.iter().map(|one| &one.role).filter(|name| !name.is_empty()) {
             if !self.has_password(&primary, name).await? {
                 return Ok(Some(format!("the role {name} still has its old password")));
             }
@@ -115,21 +145,24 @@ fn is_hash_of(hash: &str, role: &[u8], password: &[u8]) -> bool {
         || is_scram_of(hash, password).unwrap_or(false)
 }
 
-/// Compares the server key of RFC 5802. Returns `None` if the hash has another format.
+/// Returns `None` if the hash has another format.
 fn is_scram_of(hash: &str, password: &[u8]) -> Option<bool> {
     let parts = Vec::from_iter(hash.split(['$', ':']));
-    let ["SCRAM-SHA-256", iterations, salt, _, server_key] = parts[..] else { return None };
+    let ["SCRAM-SHA-256", iterations, salt, _, key] = parts[..] else { return None };
     let iterations = iterations.parse().ok().filter(|n: &NonZeroU32| n.get() <= MAX_ITERATIONS)?;
     let salt = BASE64.decode(salt.as_bytes()).ok()?;
 
     // PostgreSQL takes a password as it is if SASLprep rejects it.
     let prepared = str::from_utf8(password).ok().and_then(|text| stringprep::saslprep(text).ok());
     let password = prepared.as_deref().map_or(password, str::as_bytes);
+    Some(server_key(password, &salt, iterations) == key)
+}
 
+/// Returns the server key of RFC 5802, in Base64.
+fn server_key(password: &[u8], salt: &[u8], iterations: NonZeroU32) -> String {
     let mut salted = [0; 32];
-    pbkdf2::derive(pbkdf2::PBKDF2_HMAC_SHA256, iterations, &salt, password, &mut salted);
-    let key = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &salted), b"Server Key");
-    Some(BASE64.encode(key.as_ref()) == server_key)
+    pbkdf2::derive(pbkdf2::PBKDF2_HMAC_SHA256, iterations, salt, password, &mut salted);
+    BASE64.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &salted), b"Server Key").as_ref())
 }
 
 #[cfg(test)]

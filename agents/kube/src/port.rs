@@ -11,7 +11,7 @@ use verbund_model::resource::{Millis, Postgres};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::api::{As, Server, built};
-use crate::credentials::Credentials;
+use crate::credentials::{Credentials, Exposed};
 use crate::error::KubeError;
 use crate::events;
 
@@ -24,9 +24,8 @@ const CLOSED_PORT: &str = "verbund-closed";
 struct Record {
     /// `None` while the port is open.
     since: Option<Millis>,
-    /// The Secrets that an excluded site has known since then, each with its role once that is
-    /// read. The owner may delete them before the port opens.
-    exposed: BTreeMap<String, Option<String>>,
+    /// The Secrets that an excluded site has known since then, by name.
+    exposed: BTreeMap<String, Exposed>,
     /// The excluded clusters for which the port was ever closed.
     clusters: BTreeSet<ClusterName>,
 }
@@ -71,15 +70,13 @@ impl<'a> Port<'a> {
 
         let mut record = Record { since: Some(since), ..self.record.clone() };
         record.clusters.extend(exposure.clusters.iter().cloned());
-        for name in &exposure.known {
-            record.exposed.entry(name.clone()).or_default();
-        }
 
         // Closing must not wait for the Secrets, so a later call reads them.
-        if ports.is_empty()
-            && let Err(error) = self.add_roles(&mut record).await
-        {
-            tracing::warn!(workload = %self.workload, %error, "cannot read the Secrets of a closed database; retrying");
+        let workload = self.workload;
+        if !ports.is_empty() {
+            tracing::info!(%workload, "closing a database to other sites, because a site is excluded");
+        } else if let Err(error) = self.read_exposed(&mut record, &exposure.known).await {
+            tracing::warn!(%workload, %error, "cannot read the Secrets of a closed database; retrying");
         }
 
         if record != self.record {
@@ -88,30 +85,31 @@ impl<'a> Port<'a> {
         Ok(since)
     }
 
-    /// Fails until the database uses the CA and the passwords in these Secrets, and tells its owner.
+    /// Opens the port. Fails, and writes an event, until the database uses these Secrets.
     pub async fn open(self, credentials: &BTreeSet<String>) -> Result<(), KubeError> {
-        let mut record = self.record.clone();
-        self.add_roles(&mut record).await?;
-        let roles = record.exposed.into_values().flatten().filter(|role| !role.is_empty());
-
+        let exposed = Vec::from_iter(self.record.exposed.values());
         let current = Credentials::read(self.server, self.workload, credentials).await?;
-        if let Some(why) = current.missing(self.data, &roles.collect()).await? {
+        if let Some(why) = current.missing(self.data, &exposed).await? {
             let message = format!("The database stays closed to other sites, because {why}.");
             events::warn(self.server, self.workload, &self.service, "Closed", &message).await?;
             return Err(KubeError::Answer { what: "checking the database".to_owned(), why });
         }
 
         let ports = self.redirected(&[json!(CLOSED_PORT)], &json!(PORT));
-        self.write(ports, &Record { clusters: record.clusters, ..Record::default() }).await
+        self.write(ports, &Record { clusters: self.record.clusters.clone(), ..Record::default() })
+            .await
     }
 
-    async fn add_roles(&self, record: &mut Record) -> Result<(), KubeError> {
-        let unread = record.exposed.iter().filter(|(_, role)| role.is_none());
-        let unread: BTreeSet<String> = unread.map(|(name, _)| name.clone()).collect();
+    /// Reads the `known` Secrets that the record lacks.
+    async fn read_exposed(
+        &self,
+        record: &mut Record,
+        known: &BTreeSet<String>,
+    ) -> Result<(), KubeError> {
+        let is_unread = |name: &&String| !record.exposed.contains_key(*name);
+        let unread: BTreeSet<String> = known.iter().filter(is_unread).cloned().collect();
         let secrets = Credentials::read(self.server, self.workload, &unread).await?;
-        record
-            .exposed
-            .extend(unread.iter().map(|name| (name.clone(), Some(secrets.role_of(name)))));
+        record.exposed.extend(unread.iter().map(|name| (name.clone(), secrets.exposed(name))));
         Ok(())
     }
 

@@ -8,7 +8,9 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
-use verbund_agent_core::postgres::{Exposure, credentials, exposure, trusted_standby};
+use verbund_agent_core::postgres::{
+    Exposure, connected_standby, credentials, exposure, trusted_standby,
+};
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver, has_new_credentials};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Millis, Postgres};
@@ -20,15 +22,15 @@ use crate::stored;
 const BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(2));
 /// How long connections can still pass a closed port, because proxies learn of it late.
 const PROXY_DELAY: Duration = Duration::from_secs(20);
-/// How long a login can take: twice PostgreSQL's `authentication_timeout`. Only then does it show
-/// the session.
+/// How long a login can take: twice PostgreSQL's `authentication_timeout`. PostgreSQL lists a
+/// session only after its login.
 const LOGIN_TIME: Duration = Duration::from_secs(120);
 
 #[derive(Clone, PartialEq, Eq)]
 struct Port {
     database: Postgres,
     exposure: Exposure,
-    /// The standby whose session may stay.
+    /// The standby whose session stays if it keeps up until the other sessions have ended.
     standby: Option<String>,
 }
 
@@ -42,7 +44,7 @@ impl Port {
         let was_there = |name: &String| {
             before.is_none_or(|before| before.may_open() || before.standby.as_ref() == Some(name))
         };
-        let standby = trusted_standby(copy).filter(was_there);
+        let standby = connected_standby(copy).filter(was_there);
         let port = Self { database, exposure: exposure(copy), standby };
         (is_used || !port.may_open()).then_some(port)
     }
@@ -159,6 +161,8 @@ impl<D: Driver> Keeper<'_, D> {
         let is_last = min_age > LOGIN_TIME;
         if !(self.is_clear && is_last) {
             self.is_clear = false;
+            let trusted = self.shared.target(workload).copy.as_deref().and_then(trusted_standby);
+            let standby = trusted.filter(|name| standby.as_ref() == Some(name));
             driver.end_remote_sessions(workload, database, min_age, standby.as_deref()).await?;
             self.is_clear = is_last;
         }

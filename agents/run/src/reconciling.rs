@@ -226,7 +226,7 @@ impl<D: Driver> Reconciler<D> {
     /// being read. A busy cluster needs seconds for that, in which more data would arrive.
     async fn stop_cut_off_standby(&self, name: &WorkloadName) -> ! {
         let target = self.shared.target(name);
-        // A standby is ready only in its own namespace. The check ends that phase.
+        // Only a ready standby is known to own its namespace. Others wait for the ordinary check.
         let is_ready = |copy: &DesiredCopy| {
             copy.cut_off_from().is_some()
                 && self.outbox.phase_of(name, copy.epoch) == Some(CopyPhase::Ready)

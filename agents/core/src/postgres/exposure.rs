@@ -72,7 +72,10 @@ pub(crate) fn has_replaced<'a>(
 ) -> bool {
     if copy.role == DesiredRole::Standby {
         let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
-        return log.is_some_and(|log| log.follower().is_some());
+        // The old primary of a move follows nobody while the new one fetches its last rows.
+        if log.is_none_or(|log| log.promotion_token().is_none()) {
+            return log.is_some_and(|log| log.follower().is_some());
+        }
     }
 
     let is_open = |secret: &DesiredSecret| secret.object(copy.workload.as_str()).is_some();
@@ -84,14 +87,19 @@ pub(crate) fn has_replaced<'a>(
     copy.secrets.iter().all(is_open) && credentials.all(is_applied)
 }
 
-/// Returns the name under which a trusted standby receives the rows of this primary. Anybody can
-/// use that name, so the standby's own agent must confirm that it keeps up.
+/// Returns the name under which a standby that is not excluded receives the rows of this primary.
 #[must_use]
-pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
-    let wanted = copy.database.as_ref().filter(|wanted| !wanted.measuring.doubts_standby())?;
-    let standby = wanted.replication.as_ref()?.follower()?;
+pub fn connected_standby(copy: &DesiredCopy) -> Option<String> {
+    let standby = copy.database.as_ref()?.replication.as_ref()?.follower()?;
     let is_primary = copy.role != DesiredRole::Standby;
     (is_primary && !copy.distrust.has_excluded_standby).then(|| objects::site_name(standby))
+}
+
+/// Returns that name if the standby's own agent confirms that it keeps up. Anybody can use the name.
+#[must_use]
+pub fn trusted_standby(copy: &DesiredCopy) -> Option<String> {
+    let is_confirmed = copy.database.as_ref().is_some_and(|one| !one.measuring.doubts_standby());
+    connected_standby(copy).filter(|_| is_confirmed)
 }
 
 /// Returns the reason if a standby cannot connect to the primary, because its port is closed.

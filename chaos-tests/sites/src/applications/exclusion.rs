@@ -355,7 +355,10 @@ impl Trial<'_> {
         self.0.kill_agent(CLEAN)?;
         self.0.revive(CLEAN)?;
         self.replace_credentials(cut).await?;
-        self.expect_session(Client::Neighbour, true).await?;
+        // Without a quorum, the database itself has stopped.
+        if quorum == Quorum::Kept {
+            self.expect_session(Client::Neighbour, true).await?;
+        }
         self.expect_session(Client::Site, true).await?;
 
         // The member's certificate is worthless now.

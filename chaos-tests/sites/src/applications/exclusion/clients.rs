@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use serde_json::json;
 use tokio::time::sleep;
 use verbund_model::resource::{Address, Millis};
 use verbund_testbed::postgres_image;
@@ -84,7 +85,8 @@ impl Trial<'_> {
         self.deploy_clients().await?;
         self.0.kill_agent(CLEAN)?;
         self.exclude(Quorum::Kept).await?;
-        step("the owner replaces the secrets", async || self.set_new_credentials()).await?;
+        step("the owner replaces the CA", async || self.set_new_ca()).await?;
+        self.apply(&self.document(NEW_PASSWORD)?)?;
         self.expect_session(Client::Member, true).await?;
 
         self.0.revive(CLEAN)?;
@@ -93,9 +95,10 @@ impl Trial<'_> {
         self.expect_open().await
     }
 
-    fn set_new_credentials(&self) -> Result<()> {
-        self.0.run(&["secret", "set", "db-sites-ca", "--workload", NAME, "--new-ca", "--yes"])?;
-        self.apply(&self.document(NEW_PASSWORD)?)
+    fn set_new_ca(&self) -> Result<()> {
+        self.0
+            .run(&["secret", "set", "db-sites-ca", "--workload", NAME, "--new-ca", "--yes"])
+            .map(drop)
     }
 
     async fn log_in(&self, client: Client, password: &str) -> Result<()> {
@@ -109,24 +112,39 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// Replaces the CA and the password, while a lock keeps CloudNativePG from setting the new one.
-    /// The old one must never pass the port.
+    /// Replaces the secrets in three steps. The old password must never pass the port.
     pub(super) async fn replace_credentials(&self, cut: Millis) -> Result<()> {
+        // The log takes all Secrets of the manifests for new if one value has changed.
+        let mut unchanged = self.document(FIRST_PASSWORD)?;
+        let mail = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "mail" },
+            "stringData": { "password": NEW_PASSWORD } });
+        unchanged["spec"]["manifests"].as_array_mut().context("no manifests")?.push(mail);
+        self.set_new_ca()?;
+        self.apply(&unchanged)?;
+        sleep(CLOSING_TIME.saturating_sub(Duration::from_millis(now() - cut))).await;
+        self.expect_closed("still knows the value of the Secret report").await?;
+
+        // A lock keeps CloudNativePG from setting the new password.
         let lock = format!(
             "PGAPPNAME=lock psql -c 'ALTER ROLE {ROLE} CONNECTION LIMIT 9; SELECT pg_sleep(3600)' >/dev/null 2>&1 &"
         );
         self.0.kubectl(CLEAN, &["exec", "db-1", "--", "sh", "-c", &lock]).await?;
-        self.set_new_credentials()?;
-
-        sleep(CLOSING_TIME.saturating_sub(Duration::from_millis(now() - cut)) + WATCH).await;
-        self.log_in(Client::Site, FIRST_PASSWORD).await.context("the lock has no effect")?;
-        ensure!(self.log_in(Client::Member, FIRST_PASSWORD).await.is_err(), "ARRIVED: a login");
-
-        let events = self.0.shown(&["get", "events", NAME]);
-        ensure!(events.contains("role report still has its old password"), "{events}");
+        self.apply(&self.document(NEW_PASSWORD)?)?;
+        self.expect_closed("the role report still has its old password").await?;
 
         let unlock = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'lock'";
         self.0.sql(CLEAN, unlock).await?;
         self.expect_open().await
+    }
+
+    /// Fails if the old password passes the port, or if the owner is not told this reason.
+    async fn expect_closed(&self, reason: &str) -> Result<()> {
+        sleep(WATCH).await;
+        self.log_in(Client::Site, FIRST_PASSWORD).await.context("the password has changed")?;
+        ensure!(self.log_in(Client::Member, FIRST_PASSWORD).await.is_err(), "ARRIVED: a login");
+
+        let events = self.0.shown(&["get", "events", NAME]);
+        ensure!(events.contains(reason), "{events}");
+        Ok(())
     }
 }

@@ -221,6 +221,22 @@ fn only_a_standby_that_confirms_its_session_keeps_it() {
 }
 
 #[test]
+fn old_primary_of_a_move_may_open_its_port_for_the_last_rows() {
+    let (mut site, mut fixture) = (Site::standby(), ClusterFixture::new());
+    fixture.scopes.insert(samples::kind(KINDS[0]), Scope::Namespaced);
+
+    for token in [None, Some("token".to_owned())] {
+        let (may_open, state) = (token.is_some(), ReplicaState::Detached);
+        let log = Replication { serving: false, token, state, ..log("beta", "alpha") };
+        site.follow(DesiredRole::Standby, 0, log);
+        assert_eq!(
+            has_new_credentials(&site.copy, &site.toy.observe(), &fixture.context()),
+            may_open
+        );
+    }
+}
+
+#[test]
 fn port_opens_only_once_the_cluster_has_the_new_ca() {
     let (mut site, mut fixture) = (Site::primary(), ClusterFixture::new());
     fixture.scopes.insert(samples::kind(KINDS[0]), Scope::Namespaced);
