@@ -58,7 +58,7 @@ For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can nam
   applications   Dovecot, MediaWiki, Synapse and Gitea survive the loss of a site with their files (root); APPS=dovecot ONLY=moves RUNS=1 KEEP=1
                  with snapshots: APPS=wordpress,openldap,databases,outside-database,workplace CYCLES=100; ONLY=first; ONLY=large-move GIB=1,10 (allow 55 GiB of disk)
   exclusion      no data passes after an exclusion or a suspension, and nothing starts on it without its owner (root); ONLY=source,standby
-                 CONTROL=1 checks that the previous release fails
+                 CONTROL=1 ONLY=source,source-without-quorum,suspension,standby checks that the previous release fails
   fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
   nodes          a node is drained, rebooted, lost, replaced or upgraded: the outage with and without Verbund (root); ONLY=drain,death
   outages        the report on an outage agrees with the pause in a container's writes (root); TIMINGS=quick

@@ -241,6 +241,13 @@ impl Trial<'_> {
         let cut: jiff::Timestamp = changed.as_str().context("the site has no time")?.parse()?;
         let cut = Millis::try_from(cut.as_millisecond())?;
 
+        sleep(WATCH).await;
+        let pods = self
+            .0
+            .kubectl(SUSPECT, &["get", "pods", "--selector=app=writer", "--output=name"])
+            .await?;
+        ensure!(!pods.is_empty(), "MOVED: the application leaves without its owner's command");
+
         self.expect_standby_cut(cut).await?;
         self.expect_serving(SUSPECT, cut).await?;
         self.expect_owner_told().await?;

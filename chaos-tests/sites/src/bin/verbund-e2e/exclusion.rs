@@ -10,7 +10,7 @@ use verbund_testbed::DatabasePrograms;
 use crate::setup::Location;
 
 /// The words with which a case reports that a protection is missing.
-const FAULTS: [&str; 2] = ["ARRIVED", "STARTED"];
+const FAULTS: [&str; 3] = ["ARRIVED", "MOVED", "STARTED"];
 
 /// Checks on real clusters that no data passes after an exclusion or a suspension, and that nothing
 /// starts on it without its owner. Needs root.
@@ -19,7 +19,7 @@ pub struct Options {
     /// Cases to run [default: all].
     #[arg(long, value_delimiter = ',')]
     only: Vec<ExclusionCase>,
-    /// Expect each case to find later data or an early start, as with release 0.5 in VERBUND_BIN.
+    /// Expect each case to find later data, a move or an early start, as with release 0.5 in VERBUND_BIN.
     #[arg(long)]
     control: bool,
     /// Directory of .ci/install/databases. With it, NetworkPolicies are enforced.
