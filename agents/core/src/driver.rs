@@ -201,6 +201,13 @@ pub trait Driver: Send + Sync + 'static {
         grace: u32,
     ) -> impl Future<Output = Result<(), Self::Error>> + Send;
 
+    /// Deletes the pods of databases and StatefulSets at once. Their controllers replace them only
+    /// after their end, so the namespace may still be open.
+    fn stop_stateful_pods(
+        &self,
+        workload: &WorkloadName,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send;
+
     /// Returns the answers that are known already. The others are requested in the background, and
     /// [`Driver::changed`] names the workload when one arrives.
     fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers;

@@ -174,12 +174,12 @@ impl KubeDriver {
             .await)
     }
 
-    /// Stops the pods that `which` selects by name.
+    /// Stops the pods that `which` selects.
     async fn end_pods(
         &self,
         workload: &WorkloadName,
         grace: u32,
-        which: impl Fn(&str) -> bool,
+        which: impl Fn(&Value) -> bool,
     ) -> Result<(), KubeError> {
         let NamespaceState::Ours(namespace) = self.namespace(workload).await? else {
             return Ok(());
@@ -191,8 +191,7 @@ impl KubeDriver {
 
         let seconds = (grace / 1_000).max(1);
         let mut each = Vec::new();
-        for pod in listed.iter().filter(|pod| pod["metadata"]["name"].as_str().is_some_and(&which))
-        {
+        for pod in listed.iter().filter(|pod| which(pod)) {
             each.push(stop::end(&self.objects.server, workload, pod, seconds, confirm));
         }
         let done: Vec<Result<(), KubeError>> = futures::stream::iter(each)
@@ -304,7 +303,13 @@ impl Driver for KubeDriver {
         pods: &BTreeSet<String>,
         grace: u32,
     ) -> Result<(), KubeError> {
-        self.end_pods(workload, grace, |name| pods.contains(name)).await
+        let is_named =
+            |pod: &Value| pod["metadata"]["name"].as_str().is_some_and(|name| pods.contains(name));
+        self.end_pods(workload, grace, is_named).await
+    }
+
+    async fn stop_stateful_pods(&self, workload: &WorkloadName) -> Result<(), KubeError> {
+        self.end_pods(workload, 0, pods::is_stateful).await
     }
 
     fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {

@@ -63,6 +63,12 @@ pub fn addresses(pod: &Value) -> Vec<IpAddr> {
     own.filter_map(|one| one["ip"].as_str()?.parse().ok()).collect()
 }
 
+/// Returns true if a pod belongs to a StatefulSet, or to a `Cluster` of CloudNativePG.
+pub fn is_stateful(pod: &Value) -> bool {
+    let mut owners = pod["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    owners.any(|owner| owner["kind"] == "StatefulSet" || owner["kind"] == "Cluster")
+}
+
 /// Returns true if a pod only copies files between the sites.
 pub fn is_copier(pod: &Value) -> bool {
     is_replica(pod) && pod["metadata"]["labels"][names::FILES].is_string()

@@ -222,8 +222,8 @@ impl<D: Driver> Reconciler<D> {
         }
     }
 
-    /// Stops the pods of a standby whose source is excluded or suspended, while its objects are still
-    /// being read. A busy cluster needs seconds for that, in which more data would arrive.
+    /// Stops the databases of a standby whose source is excluded or suspended, while its objects are
+    /// still being read. A busy cluster needs seconds for that, in which more rows would arrive.
     async fn stop_cut_off_standby(&self, name: &WorkloadName) -> ! {
         let target = self.shared.target(name);
         // Only a ready standby is known to own its namespace. Others wait for the ordinary check.
@@ -233,8 +233,9 @@ impl<D: Driver> Reconciler<D> {
         };
 
         while target.copy.as_deref().is_some_and(is_ready) {
-            let (workload, act) = (name.clone(), Act::DeletePods { grace: 0 });
-            self.each(&[&Action { workload, act, why: Why::Distrusted }], &target).await;
+            if let Err(error) = self.driver.stop_stateful_pods(name).await {
+                tracing::warn!(workload = %name, %error, "cannot stop the database of a standby; retrying");
+            }
             tokio::time::sleep(HEAD_START).await;
         }
         std::future::pending().await

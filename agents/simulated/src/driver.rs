@@ -373,6 +373,12 @@ impl Driver for Simulated {
         Ok(())
     }
 
+    async fn stop_stateful_pods(&self, workload: &WorkloadName) -> Result<(), ApiError> {
+        self.reached()?.end_pods(workload, 0, |pod| pod.maker.kind.kind == "StatefulSet");
+        self.tell();
+        Ok(())
+    }
+
     /// Images never run here, so all of them have the same configuration.
     fn images(&self, _: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {
         let config =

@@ -12,6 +12,7 @@ use crate::desk::{Fixture, copy, deployment};
 
 fn standby(is_cut_off: bool) -> DesiredCopy {
     let mut replica = deployment("start=1500");
+    replica["kind"] = "StatefulSet".into();
     replica["metadata"]["annotations"] = json!({ names::ROLE: "both" });
 
     let mode = Mode::Exclusive { fence: FenceLevel::Data };

@@ -256,6 +256,10 @@ impl Driver for TestCluster {
         self.simulated.restart_pods(workload, pods, grace).await
     }
 
+    async fn stop_stateful_pods(&self, workload: &WorkloadName) -> Result<(), ApiError> {
+        self.simulated.stop_stateful_pods(workload).await
+    }
+
     fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {
         self.simulated.images(workload, questions)
     }
