@@ -54,6 +54,8 @@ pub struct Entry {
     pub addresses: BTreeSet<IpAddr>,
     /// True if the old addresses must go nevertheless, because they lead to an excluded site.
     pub withdraws: bool,
+    /// The addresses of sites whose exclusion the log lacks. Even an outdated sender removes them.
+    pub distrusted: BTreeSet<IpAddr>,
     pub ttl: u32,
     /// Epoch of the workload.
     pub epoch: u64,

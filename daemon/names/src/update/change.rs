@@ -79,6 +79,12 @@ impl Records {
         match (written, entry) {
             (Some((theirs, _)), Some(_)) if theirs.federation != stamp.federation => Plan::Foreign,
             (Some((theirs, _)), None) if theirs.federation != stamp.federation => Plan::Keep,
+            (Some((theirs, epoch)), Some(entry))
+                if theirs.position() > stamp.position()
+                    && !owned.is_disjoint(&entry.distrusted) =>
+            {
+                self.change(&theirs, epoch, &(&owned - &entry.distrusted), entry.ttl)
+            }
             (Some((theirs, _)), _) if theirs.position() > stamp.position() => Plan::Newer(theirs),
             (Some((_, epoch)), None) if !owned.is_empty() => {
                 self.change(stamp, epoch, &BTreeSet::new(), 0)

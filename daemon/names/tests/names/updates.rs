@@ -23,7 +23,14 @@ fn stamp(epoch: u64) -> Stamp {
 }
 
 fn entry(epoch: u64, at: &[&str]) -> Entry {
-    Entry { addresses: addresses(at), withdraws: false, ttl: 2, epoch, changed: epoch * 10 }
+    Entry {
+        addresses: addresses(at),
+        withdraws: false,
+        distrusted: addresses(&[]),
+        ttl: 2,
+        epoch,
+        changed: epoch * 10,
+    }
 }
 
 /// A daemon that publishes one name. Its clock moves only between rounds, and then far enough for
@@ -207,6 +214,20 @@ async fn addresses_of_an_excluded_site_do_not_stay() {
     // Without a quorum, the state is still the same.
     sender.round(stamp(6), Some(Entry { withdraws: true, ..entry(6, &[]) })).await;
     assert_eq!(named.addresses("fach"), [""; 0]);
+}
+
+#[tokio::test]
+#[ignore = "system: make test-system"]
+async fn outdated_sender_removes_only_addresses_of_an_excluded_site() {
+    let named = Named::with("");
+    Sender::new(&named, "fach").publish(6, &[MITTE, "192.0.2.77"]).await;
+
+    let outdated = Entry { distrusted: addresses(&[MITTE]), ..entry(5, &["192.0.2.88"]) };
+    let mut sender = Sender::new(&named, "fach");
+    for _ in 0..2 {
+        sender.round(stamp(5), Some(outdated.clone())).await;
+        assert_eq!(named.addresses("fach"), ["2 A 192.0.2.77"]);
+    }
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 //! that a slow server delays no other zone.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -156,7 +157,19 @@ fn stamp(state: &State) -> Stamp {
 
 fn entries(state: &State, excluded: &Excluded, zone: &HostName) -> BTreeMap<HostName, Entry> {
     let hosts = state.hosts().filter(|host| is_in(state, host, zone));
-    hosts.filter_map(|host| Some((host.clone(), entry(state, excluded, host, zone)?))).collect()
+    let distrusted = distrusted(state, excluded, zone).unwrap_or_default();
+    let entry = |host| {
+        Some(Entry { distrusted: distrusted.clone(), ..entry(state, excluded, host, zone)? })
+    };
+    hosts.filter_map(|host| Some((host.clone(), entry(host)?))).collect()
+}
+
+/// Returns the addresses that lead only to sites whose exclusion the log lacks.
+fn distrusted(state: &State, excluded: &Excluded, zone: &HostName) -> Option<BTreeSet<IpAddr>> {
+    let zone = &state.zone(zone).filter(|_| excluded.is_ahead_of(state))?.value;
+    let without =
+        |excluded| addresses(state, excluded, zone, state.clusters().map(|held| &held.value.name));
+    Some(&without(&Excluded::default()) - &without(excluded))
 }
 
 fn entry(state: &State, excluded: &Excluded, host: &HostName, zone: &HostName) -> Option<Entry> {
@@ -184,6 +197,7 @@ fn entry(state: &State, excluded: &Excluded, host: &HostName, zone: &HostName) -
         addresses: &target.addresses
             | &addresses(state, excluded, &state.zone(zone)?.value, standbys),
         withdraws,
+        distrusted: BTreeSet::new(),
         ttl: target.ttl,
         epoch: placement.map_or(0, |placement| placement.value.epoch),
         changed: of_clusters.map(|addresses| addresses.version).chain(versions).max()?,
