@@ -51,7 +51,7 @@ endef
 # Each choice NAME is the target test-NAME.
 define e2e_choices
 Choose with make e2e WHAT=..., or WHAT=all. With SHORT=1, each runs one fault and its control.
-For data, applications, nodes and outages, VERBUND_BIN and VERBUND_FILES can name other builds of verbund and verbund-files.
+For data, applications, exclusion, nodes and outages, VERBUND_BIN and VERBUND_FILES can name other builds of verbund and verbund-files.
   long           the longest tests of the crates, and the links in the code's documentation (root); ONLY=TEXT
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  a build without the protections loses rows in the cases of data that test them (root)
