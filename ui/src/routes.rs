@@ -108,6 +108,7 @@ pub fn forms() -> Forms {
         .at("/workloads/{name}/drill/report", async |ui, [name], _| drills::report(&ui, &name))
         .at("/workloads/{name}/outages/{number}/report", async |ui, [name, number], _| outages::report(&ui, &name, &number).await)
         .at("/workloads/{name}/secrets", async |ui, [name], form| secrets::set(&ui, &name, &form).await)
+        .at("/workloads/{name}/secrets/replaced", async |ui, [name], form| secrets::confirm_replaced(&ui, &name, &form).await)
         .at("/changes/{name}/close", async |ui, [name], form| changes::close(&ui, &name, &form).await)
 
         // Sites

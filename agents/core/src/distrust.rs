@@ -18,8 +18,11 @@ pub struct Distrust {
     /// The cluster whose data counts, if it is excluded or suspended.
     pub source: Option<ClusterName>,
     pub has_excluded_standby: bool,
-    /// The workload's sealed secrets whose values an excluded site knows.
+    /// The workload's sealed secrets whose values an excluded site may know.
     pub exposed: BTreeSet<SecretName>,
+    /// Those among `exposed` that have changed since. Their owner has not confirmed that all values
+    /// are new.
+    pub changed: BTreeSet<SecretName>,
     /// True if the log waits for the time at which this standby stopped copying.
     pub awaits_cut_off: bool,
 }
@@ -33,13 +36,8 @@ impl Distrust {
     /// Returns true if an excluded site knows the key with which senders offer files.
     #[must_use]
     pub fn exposes_files(&self) -> bool {
-        self.exposes_copied(Data::FILES_KEY)
-    }
-
-    /// Returns true if an excluded site knows an object in `data.secrets`.
-    pub(crate) fn exposes_copied(&self, id: &str) -> bool {
         !self.exposed.is_empty()
-            && Data::sealed_name(id).is_some_and(|name| self.exposed.contains(&name))
+            && Data::sealed_name(Data::FILES_KEY).is_some_and(|name| self.exposed.contains(&name))
     }
 
     /// Returns true if one of the two copies that exchange data is at a distrusted site.

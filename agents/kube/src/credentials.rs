@@ -25,8 +25,8 @@ const FINGERPRINT_ITERATIONS: NonZeroU32 = NonZeroU32::new(4_096).unwrap();
 pub struct Exposed {
     /// Empty for a CA, and for a Secret that does not exist.
     role: String,
-    /// The log takes a sealed secret for new if any value in it has changed, so the agent compares
-    /// the values themselves.
+    /// The owner may confirm a replacement by mistake, so the agent compares the values, too.
+    /// `None` if they may have been new when the agent first read them.
     fingerprint: Option<String>,
 }
 
@@ -53,9 +53,9 @@ impl<'a> Credentials<'a> {
         Ok(Self { server, workload, secrets })
     }
 
-    pub fn exposed(&self, name: &str) -> Exposed {
-        let of =
-            |secret| Exposed { role: role(secret), fingerprint: Some(self.fingerprint(secret)) };
+    pub fn exposed(&self, name: &str, may_be_new: bool) -> Exposed {
+        let fingerprint = |secret| (!may_be_new).then(|| self.fingerprint(secret));
+        let of = |secret| Exposed { role: role(secret), fingerprint: fingerprint(secret) };
         self.secrets.get(name).map(of).unwrap_or_default()
     }
 

@@ -75,7 +75,7 @@ impl<'a> Port<'a> {
         let workload = self.workload;
         if !ports.is_empty() {
             tracing::info!(%workload, "closing a database to other sites, because a site is excluded");
-        } else if let Err(error) = self.read_exposed(&mut record, &exposure.known).await {
+        } else if let Err(error) = self.read_exposed(&mut record, exposure).await {
             tracing::warn!(%workload, %error, "cannot read the Secrets of a closed database; retrying");
         }
 
@@ -104,12 +104,13 @@ impl<'a> Port<'a> {
     async fn read_exposed(
         &self,
         record: &mut Record,
-        known: &BTreeSet<String>,
+        Exposure { known, changed, .. }: &Exposure,
     ) -> Result<(), KubeError> {
         let is_unread = |name: &&String| !record.exposed.contains_key(*name);
         let unread: BTreeSet<String> = known.iter().filter(is_unread).cloned().collect();
         let secrets = Credentials::read(self.server, self.workload, &unread).await?;
-        record.exposed.extend(unread.iter().map(|name| (name.clone(), secrets.exposed(name))));
+        let read = |name: &String| (name.clone(), secrets.exposed(name, changed.contains(name)));
+        record.exposed.extend(unread.iter().map(read));
         Ok(())
     }
 

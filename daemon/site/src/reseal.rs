@@ -92,5 +92,5 @@ pub async fn submit(
     let precondition = Some(Precondition::Version(*version));
     let accepted = client.write_if(Change { about: about.clone(), command, precondition }).await?;
     let ciphertext = verbund_identity::sha256(&secret.sealed.ciphertext.0);
-    Ok(Put { revision, ciphertext, about, accepted })
+    Ok(Put { revision, ciphertext, about, accepted, reminder: None })
 }

@@ -25,7 +25,7 @@ use verbund_model::catalogue::{Order, OrderStep};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{
     Action, Evidence, EvidenceSubject, ExceptionSubject, KeyOwner, Millis, Node, ObservationUpdate,
-    Proposal, Site, StoredReport, User, UserRole,
+    Proposal, Replacement, Site, StoredReport, User, UserRole,
 };
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
@@ -223,6 +223,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         }
         C::DeleteWorkload { name: workload }
         | C::ApplySecret { workload, .. }
+        | C::ConfirmReplacement(Replacement { workload, .. })
         | C::DeleteSecret { workload, .. }
         | C::Failover { workload, .. }
         | C::Relocate { workload, .. }

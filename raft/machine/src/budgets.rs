@@ -144,6 +144,7 @@ pub const fn is_urgent(command: &Command) -> bool {
             | C::TakeWorkload { .. }
             | C::DeleteWorkload { .. }
             | C::DeleteSecret { .. }
+            | C::ConfirmReplacement(_)
             | C::DiscardFiles { .. }
             | C::DeleteData(_)
             | C::DeleteCatalogueEntry { .. }

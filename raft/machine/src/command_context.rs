@@ -11,6 +11,7 @@ use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Algorithm, Command, KeyId, Outcome, PublicKey, Refusal};
 
 use crate::authenticate::Authenticated;
+use crate::command::Values;
 use crate::event::StateEvent;
 use crate::format::SUSPENDED_LOSE_VOTES;
 use crate::object::{Held, Object, Stored, label};
@@ -234,12 +235,14 @@ impl CommandContext<'_> {
             }
             C::DeleteWorkload { name } => self.delete_workload(name),
             C::ApplySecret { workload, name, sealed, same_values, delegated } => {
-                self.apply_secret(workload, name, sealed, *same_values, *delegated)
+                let values = if *same_values { Values::Same } else { Values::Changed };
+                self.apply_secret(workload, name, sealed, values, *delegated)
             }
             C::ResealSecret { site, workload, name, revision, recipients } => {
                 self.reseal_secret(site, workload, name, *revision, recipients)
             }
             C::DeleteSecret { workload, name } => self.delete_secret(workload, name),
+            C::ConfirmReplacement(secret) => self.confirm_replacement(secret),
             C::UploadBundle(part) => self.upload_bundle(part),
             C::Failover { workload, to, accept_loss } => {
                 self.failover(workload, to.as_ref(), *accept_loss)

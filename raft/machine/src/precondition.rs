@@ -8,7 +8,8 @@ use verbund_model::resource::{
     Admission, Appointment, CatalogueEntry, ChangeTicket, Cluster, Consent, CryptoProfile,
     Evidence, Exception, Federation, Incident, Invitation, Lease, LicenceVeto, Node,
     ObservationUpdate, Organisation, Placement, Policy, Proposal, RecordedDirective, RegisteredKey,
-    ReportedFinding, RoleBinding, SealedSecret, Site, TimingsInForce, User, Verdict, Workload,
+    Replacement, ReportedFinding, RoleBinding, SealedSecret, Site, TimingsInForce, User, Verdict,
+    Workload,
 };
 use verbund_model::{Command, Refusal};
 
@@ -155,6 +156,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         }
         C::ApplySecret { workload, name, .. }
         | C::ResealSecret { workload, name, .. }
+        | C::ConfirmReplacement(Replacement { workload, name })
         | C::DeleteSecret { workload, name } => {
             about::<SealedSecret>(state, &(workload.clone(), name.clone()))
         }

@@ -197,6 +197,7 @@ impl State {
             | C::DeleteWorkload { name: workload }
             | C::ApplySecret { workload, .. }
             | C::DeleteSecret { workload, .. } => self.check_lent_workload(key, workload),
+            C::ConfirmReplacement(secret) => self.check_lent_workload(key, &secret.workload),
             C::UploadBundle(part) => self.check_lent_workload(key, &part.workload),
             _ => self.check_personal(key),
         }

@@ -9,7 +9,8 @@ use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
 use crate::command::{
-    AwayPeriod, BeforeChange, CutOff, LastPlaces, Part, QuietUntil, RecordedClearing, Upload,
+    AwayPeriod, BeforeChange, CutOff, EarlierReaders, LastPlaces, Part, QuietUntil,
+    RecordedClearing, Upload,
 };
 use crate::coordinators::{Loss, Proof};
 use crate::index::Index;
@@ -202,6 +203,7 @@ verbund_model::kinds!(tables! {
     parts: Part,
     cut_offs: CutOff,
     clearings: RecordedClearing,
+    earlier_readers: EarlierReaders,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

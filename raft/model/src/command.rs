@@ -16,9 +16,9 @@ use crate::resource::{
     Action, Address, AdmissionRequest, AuthorityStep, BundlePart, Clearing, ClusterSpec, Consent,
     CoordinatorSet, CopyReport, Coverage, DataReport, DatabaseReport, Der, Discarded, Evidence,
     ExceptionSubject, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation,
-    ObservationUpdate, OrgRole, Proofs, Recipient, ReportedFinding, RulesReport, Sealed,
-    SignedDirective, SignedFinding, SiteFacts, SiteSignature, StoredReport, Suite, UserRole,
-    VoterFinding, WorkloadSpec,
+    ObservationUpdate, OrgRole, Proofs, Recipient, Replacement, ReportedFinding, RulesReport,
+    Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, StoredReport, Suite,
+    UserRole, VoterFinding, WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -36,8 +36,7 @@ pub enum Command {
         /// The proposed action.
         action: Action,
     },
-    /// A coordinator approves a request for admission or a proposal. The approval of m coordinators
-    /// is required.
+    /// A coordinator approves a request for admission or a proposal. Each needs m approvals.
     Approve {
         /// Hash of the request or proposal.
         subject: Hash,
@@ -375,8 +374,7 @@ pub enum Command {
         /// The sealed values. The author seals them before sending them.
         sealed: Sealed,
         /// Whether the author declares that the values are the same as in the previous revision.
-        /// Sites that could open that revision then still know the values, and the secret stays
-        /// listed until its values are replaced.
+        /// Pods then do not restart, and `confirmReplacement` does not count the values as new.
         same_values: bool,
         /// Whether the Plattformbetreiber of a recipient may seal the secret for further sites.
         delegated: bool,
@@ -423,8 +421,7 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         emergency: Option<String>,
     },
-    /// A Softwarebetreiber moves a workload back to the cluster where it ran before its last move.
-    /// This is a planned move.
+    /// A Softwarebetreiber begins a planned move back to the cluster where a workload ran before.
     Failback {
         /// Name of the workload.
         workload: WorkloadName,
@@ -797,4 +794,6 @@ pub enum Command {
     UploadBundle(BundlePart),
     /// A Softwarebetreiber records its order to delete data, before it sends the order to the site.
     DeleteData(Clearing),
+    /// A Softwarebetreiber confirms that it has replaced all confidential values of a secret.
+    ConfirmReplacement(Replacement),
 }

@@ -103,7 +103,7 @@ pub use repair::{NewRoot, Repair};
 pub use replication::{DatabaseCopy, DatabaseReport, Postgres, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
 pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
-pub use secret::{Recipient, Sealed, SealedSecret};
+pub use secret::{Recipient, Replacement, Sealed, SealedSecret};
 pub use settings::{Access, BadSetting, Budget, Settings};
 pub use sign_in::SignIn;
 pub use site::{Der, Node, NodeStanding, Site};

@@ -1,7 +1,7 @@
 //! Finds suspect data: data whose source is at an excluded or suspended site (I7).
 
 use verbund_model::resource::Standing;
-use verbund_model::{ClusterName, OrgName, SiteName, WorkloadName};
+use verbund_model::{ClusterName, OrgName, SecretName, SiteName, WorkloadName};
 
 use crate::inventory::Inventory;
 
@@ -32,6 +32,14 @@ impl Inventory {
                 is_distrusted(&site.standing)
                     || self.organisations.get(&site.organisation).is_some_and(is_distrusted)
             })
+    }
+
+    /// Returns a secret of a workload that is known to a site that was excluded or has left.
+    pub(crate) fn exposed_secret(&self, workload: &WorkloadName) -> Option<&SecretName> {
+        let is_former =
+            |site: &SiteName| self.sites.get(site).is_some_and(|site| !site.standing.is_member());
+        let mut secrets = self.secrets.get(workload).filter(|_| self.suspects_data)?.iter();
+        secrets.find(|(_, held)| held.value.exposed.iter().any(is_former)).map(|(name, _)| name)
     }
 
     /// Returns the clusters of all sites that have the same top organisation as this one.

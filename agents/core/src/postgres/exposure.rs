@@ -6,10 +6,12 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
-use verbund_model::ClusterName;
+use verbund_model::resource::Data;
+use verbund_model::{ClusterName, SecretName};
 
 use super::{objects, passwords};
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, DesiredSecret};
+use crate::distrust::Distrust;
 use crate::names;
 use crate::object::Object;
 use crate::observed::ObservedCopy;
@@ -19,13 +21,18 @@ use crate::observed::ObservedCopy;
 pub struct Exposure {
     /// The excluded clusters that have a copy of it. Replacing secrets does not end their sessions.
     pub clusters: BTreeSet<ClusterName>,
-    /// The [`credentials`] that an excluded site knows.
+    /// The [`credentials`] that an excluded site may know.
     pub known: BTreeSet<String>,
+    /// Those among `known` whose values may already be new.
+    pub changed: BTreeSet<String>,
 }
 
 #[must_use]
 pub fn exposure(copy: &DesiredCopy) -> Exposure {
-    Exposure { clusters: copy.distrust.excluded.clone(), known: known_credentials(copy) }
+    let Distrust { excluded, exposed, changed, .. } = &copy.distrust;
+    let known = credentials_in(copy, exposed);
+    let changed = &known - &credentials_in(copy, &(exposed - changed));
+    Exposure { clusters: excluded.clone(), known, changed }
 }
 
 /// Returns the names of the Secrets with the CA and the passwords of a copy's database.
@@ -44,8 +51,8 @@ pub fn credentials(copy: &DesiredCopy) -> BTreeSet<String> {
     all
 }
 
-fn known_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
-    let exposed = &copy.distrust.exposed;
+/// Returns the [`credentials`] whose values are in these sealed secrets.
+fn credentials_in(copy: &DesiredCopy, exposed: &BTreeSet<SecretName>) -> BTreeSet<String> {
     if exposed.is_empty() {
         return BTreeSet::new();
     }
@@ -59,7 +66,8 @@ fn known_credentials(copy: &DesiredCopy) -> BTreeSet<String> {
         manifests.iter().filter_map(name_of_credential).chain(whole).collect();
 
     let mut all = credentials(copy);
-    all.retain(|name| known.contains(name.as_str()) || copy.distrust.exposes_copied(name));
+    let is_copied = |name: &str| Data::sealed_name(name).is_some_and(|one| exposed.contains(&one));
+    all.retain(|name| known.contains(name.as_str()) || is_copied(name));
     all
 }
 
@@ -107,7 +115,7 @@ pub(crate) fn awaited_credentials(copy: &DesiredCopy) -> Option<String> {
     let log = copy.database.as_ref()?.replication.as_ref()?;
     log.detached().filter(|_| copy.role == DesiredRole::Standby)?;
 
-    let names = Vec::from_iter(known_credentials(copy));
+    let names = Vec::from_iter(credentials_in(copy, &copy.distrust.exposed));
     (!names.is_empty()).then(|| {
         format!(
             "the primary accepts no standby while an excluded site knows {}; replace them, see \"verbund describe exclusion\"",

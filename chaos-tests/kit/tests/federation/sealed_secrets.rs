@@ -609,9 +609,17 @@ async fn exclusion_marks_known_secrets_for_rotation() {
     let said = scene.say(&reseal);
     assert!(said.code == 0 && !said.err.contains("s3"), "{said:?}");
     assert_eq!(scene.say(&to_rotate).code, 3);
+    let confirm = ["secret", "confirm-replaced", "db", "--workload", "kfz", "--yes"];
+    let said = scene.say(&confirm);
+    assert!(said.code == 1 && said.err.contains("s3 knows the present values"), "{said:?}");
+
     let second = Canary::new();
     let from = scene.file(&second);
-    scene.cli(&["secret", "set", "db", "--workload", "kfz", "--from-file", &from, "--yes"]);
+    let said =
+        scene.say(&["secret", "set", "db", "--workload", "kfz", "--from-file", &from, "--yes"]);
+    assert!(said.code == 0 && said.err.contains(&confirm[..5].join(" ")), "{said:?}");
+    assert_eq!(scene.say(&to_rotate).code, 3);
+    scene.cli(&confirm);
     let said = scene.say(&to_rotate);
     assert!(said.code == 0 && said.err.contains("No secret is known"), "{said:?}");
     scene.settled(&second).await;

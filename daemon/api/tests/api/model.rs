@@ -604,11 +604,10 @@ fn commands() -> Vec<Command> {
         },
         Command::ReportVulnerability { cluster: name("c"), workload: name("w") },
         Command::ReportRules(RulesReport { cluster: name("c"), workload: name("w"), kept: false }),
-        Command::DeleteData(verbund_model::resource::Clearing::of_everything(
-            name("w"),
-            name("c"),
-            1,
-        )),
+        Command::ConfirmReplacement(verbund_model::resource::Replacement {
+            workload: name("w"),
+            name: name("db"),
+        }),
         Command::DiscardFiles { workload: name("w"), cluster: name("c"), what: Discarded::Copy },
         Command::DeleteData(Clearing::of_everything(name("w"), name("c"), 1)),
         Command::ReportDatabase {

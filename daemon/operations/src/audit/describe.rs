@@ -167,6 +167,9 @@ fn command_told(state: &State, command: &Command) -> String {
         C::ResealSecret { workload, name, .. } => {
             t!("did-reseal-secret", name = format!("{workload}.{name}"))
         }
+        C::ConfirmReplacement(secret) => {
+            t!("did-confirm-replacement", name = format!("{}.{}", secret.workload, secret.name))
+        }
         C::DeleteSecret { workload, name } => {
             t!("did-delete-secret", name = format!("{workload}.{name}"))
         }

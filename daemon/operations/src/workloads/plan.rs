@@ -87,9 +87,9 @@ pub async fn plan_one(
         false => None,
     };
 
-    let exposed = ready.key.as_ref().map(|key| json!(key.exposed));
+    let readers = ready.key.as_ref().map(|key| json!(Vec::from_iter(key.sealed.recipients.keys())));
     let recipients = to.as_ref().map(|to| json!(Vec::from_iter(to.keys())));
-    let now = ready.now.as_ref().map(|now| shown(now, exposed));
+    let now = ready.now.as_ref().map(|now| shown(now, readers));
     let fields = changed(now.as_ref(), &shown(&ready.workload, recipients));
     let id = ready.plan_id(&dry);
     let gaps =

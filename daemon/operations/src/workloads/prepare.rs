@@ -41,17 +41,16 @@ use crate::workloads::database::authority;
 use crate::workloads::files::manifests::Advice;
 use crate::workloads::secret::among::{GivenAuthority, Parted, may_be_secret, part};
 use crate::workloads::secret::recipients::Recipients;
-use crate::workloads::secret::{find, recipients};
+use crate::workloads::secret::{Origin, find, recipients, replacement};
 use crate::workloads::{database, secret};
 
-/// The sealed secret with the Secrets from the manifests, and the prefix of its parts.
-const FIXED: &str = "manifest-secrets";
+const FIXED: &str = SealedSecret::OF_MANIFESTS;
 /// Prefix of the sealed secrets with generated values from charts.
 const GENERATED: &str = "generated-";
 
 /// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
 pub fn holds_only_secrets(name: &SecretName) -> bool {
-    name.as_str() == FIXED || fixed::is_part(name) || holds_generated_values(name)
+    SealedSecret::is_of_manifests(name) || holds_generated_values(name)
 }
 
 pub(super) fn holds_generated_values(name: &SecretName) -> bool {
@@ -98,6 +97,14 @@ struct Part {
 }
 
 impl Part {
+    const fn origin(&self) -> Origin {
+        match (self.same, self.delegated) {
+            (true, _) => Origin::Same,
+            (false, true) => Origin::Generated,
+            (false, false) => Origin::Given,
+        }
+    }
+
     /// Returns true if this version of the workload already had these values. An interrupted `apply`
     /// may have sealed them later.
     fn is_unchanged_since(&self, version: u64) -> bool {
@@ -490,7 +497,14 @@ impl Ready {
     ) -> Result<(), Failure> {
         let Some(next) = self.bundle.as_ref().filter(|next| !next.is_stored) else { return Ok(()) };
         let to = next.recipients(client, &self.tried()).await?;
-        next.upload(client, &self.workload, &to, tell).await
+        let reminder = match &self.key {
+            Some(key) => replacement::reminder(client, key, next.name()).await?,
+            None => None,
+        };
+
+        next.upload(client, &self.workload, &to, tell).await?;
+        reminder.iter().for_each(|text| tell(text));
+        Ok(())
     }
 
     /// Returns true unless its Secrets are known to be sealed with these values.
@@ -545,9 +559,9 @@ impl Ready {
     /// Returns true if the workload existed before, and has Secrets to be sealed or parts to be
     /// deleted.
     pub fn has_sealed(&self) -> bool {
-        self.now
-            .as_ref()
-            .is_some_and(|now| !self.parts.is_empty() || now.spec.sealed().any(fixed::is_part))
+        self.now.as_ref().is_some_and(|now| {
+            !self.parts.is_empty() || now.spec.sealed().any(SealedSecret::is_part)
+        })
     }
 
     /// Seals the same Secrets for the sites at which the workload may run only since it was
@@ -562,7 +576,7 @@ impl Ready {
             tell(&t!("limit-parts-stay", workload = workload, reason = failure.problem()));
         }
         let named: Vec<_> = self.now.iter().flat_map(|now| now.spec.sealed()).collect();
-        self.parts.retain(|part| !fixed::is_part(&part.name) || named.contains(&&part.name));
+        self.parts.retain(|part| !SealedSecret::is_part(&part.name) || named.contains(&&part.name));
 
         let Some(to) = self.recipients(client).await? else { return Ok(()) };
         self.seal_for(client, &to, tell).await
@@ -593,7 +607,7 @@ impl Ready {
             return Ok(self.now.is_none());
         };
 
-        if self.parts.iter().any(|part| fixed::is_part(&part.name) && !part.same) {
+        if self.parts.iter().any(|part| SealedSecret::is_part(&part.name) && !part.same) {
             // The log has room for two releases.
             self.cleanup(true).run(client, &self.workload.name).await?;
         }
@@ -639,12 +653,13 @@ impl Ready {
                 name: &part.name,
                 values: &part.values,
                 to,
-                same_values: part.same,
+                origin: part.origin(),
             };
             let put = secret::put(client, &to_seal, part.delegated, part.old.clone()).await?;
             if !part.delegated {
                 Note::write(client, &self.workload.name, &part.name, &put, &part.values)?;
             }
+            put.reminder.iter().for_each(|text| tell(text));
 
             if self.is_authority(&part.name) && !part.same {
                 let (workload, secret) = (self.workload.name.to_string(), part.name.to_string());

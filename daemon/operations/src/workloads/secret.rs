@@ -6,6 +6,7 @@ pub mod lacking;
 pub mod manifests;
 pub mod outline;
 pub mod recipients;
+pub mod replacement;
 pub mod setting;
 pub mod values;
 
@@ -63,8 +64,18 @@ pub struct SecretToSeal<'a> {
     pub name: &'a SecretName,
     pub values: &'a SecretValues,
     pub to: &'a Recipients,
-    /// True if the secret already has these values.
-    pub same_values: bool,
+    pub origin: Origin,
+}
+
+/// Where the values of a revision come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    /// The secret already has them.
+    Same,
+    /// The user has given them, and may have kept some.
+    Given,
+    /// They were generated for this revision.
+    Generated,
 }
 
 /// A secret that was sealed.
@@ -75,6 +86,8 @@ pub struct Put {
     /// A translated description of the change.
     pub about: String,
     pub accepted: Accepted,
+    /// A translated reminder, if the secret stays exposed until its owner confirms the new values.
+    pub reminder: Option<String>,
 }
 
 /// Seals values and writes them to the state.
@@ -84,12 +97,15 @@ pub async fn put(
     delegated: bool,
     old: Option<(u64, SealedSecret)>,
 ) -> Result<Put, Failure> {
-    let SecretToSeal { workload, name, values, to, same_values } = *to_seal;
+    let SecretToSeal { workload, name, values, to, origin } = *to_seal;
+    let same = old.as_ref().filter(|_| origin == Origin::Same);
+    // After a handover, the same values stay with the organisation that chose them.
+    let organisation = same.map_or(&workload.organisation, |(_, old)| &old.organisation);
     let revision = old.as_ref().map_or(1, |(_, old)| old.sealed.revision.saturating_add(1));
     // The federation is the one that the context has pinned, whatever a daemon answers.
     let context = SealingContext {
         federation: &client.context().federation,
-        what: What::Secret { organisation: &workload.organisation, workload: &workload.name, name },
+        what: What::Secret { organisation, workload: &workload.name, name },
         revision,
     };
     let sealed = seal_secret(&context, values, to)?;
@@ -98,14 +114,16 @@ pub async fn put(
     let about =
         t!("about-secret", secret = format!("{}.{name}", workload.name), revision = revision);
     let precondition =
-        Some(old.map_or(Precondition::Absent, |(version, _)| Precondition::Version(version)));
+        Some(old.as_ref().map_or(Precondition::Absent, |old| Precondition::Version(old.0)));
     let command = Command::ApplySecret {
         workload: workload.name.clone(),
         name: name.clone(),
         sealed,
-        same_values,
+        same_values: same.is_some(),
         delegated,
     };
     let accepted = client.write_if(Change { about: about.clone(), command, precondition }).await?;
-    Ok(Put { revision, ciphertext, about, accepted })
+
+    let reminder = replacement::settle(client, to_seal, old.as_ref().map(|old| &old.1)).await?;
+    Ok(Put { revision, ciphertext, about, accepted, reminder })
 }

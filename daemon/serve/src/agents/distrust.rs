@@ -36,14 +36,17 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
     let is_known_there =
         |sites: &BTreeSet<_>| sites.iter().any(|site| excluded.has_site(state, site));
     let secrets = has_data.then(|| state.secrets_of(name)).into_iter().flatten();
-    let exposed = secrets.filter(|held| is_known_there(&held.value.exposed));
+    let exposed = secrets.map(|held| &held.value).filter(|one| is_known_there(&one.exposed));
+    let exposed = Vec::from_iter(exposed);
+    let changed = exposed.iter().filter(|one| !is_known_there(&state.present_readers(one)));
 
     Distrust {
         excluded: clusters.iter().filter(|cluster| is_excluded(cluster)).cloned().collect(),
         clusters,
         source: source.filter(is_distrusted).cloned(),
         has_excluded_standby: standby.is_some_and(is_excluded),
-        exposed: exposed.map(|held| held.value.name.clone()).collect(),
+        exposed: exposed.iter().map(|one| one.name.clone()).collect(),
+        changed: changed.map(|one| one.name.clone()).collect(),
         awaits_cut_off: state.awaits_cut_off(name, here),
     }
 }

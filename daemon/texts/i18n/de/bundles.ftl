@@ -29,4 +29,5 @@ bundle-in-use = in einem Bundle versiegelt
 bundle-no-spare = { $workload }: Seine Manifeste lassen sich nur bei { $sites } öffnen, darum kann kein anderer Standort es übernehmen. Nennen Sie in spec.requirements.sites die Standorte, die es betreiben dürfen, und wenden Sie es an.
 bundle-plain = Jeder Standort kann die Manifeste von { $workloads } lesen. Wenden Sie sie erneut an, um sie zu versiegeln.
 bundle-lacking = Die Manifeste von { $workload } sind nicht für { $sites } versiegelt. Nennen Sie in spec.requirements.sites alle Standorte, die es betreiben dürfen, und wenden Sie es an. Oder ein Plattformbetreiber führt dies an einem Standort aus, der sie öffnen kann, mit dessen Datenverzeichnis: { $command }
-bundle-exposed = Ein ausgeschlossenes Mitglied konnte die Manifeste von { $workload } lesen. Ersetzen Sie vertrauliche Werte darin, und wenden Sie das Fachverfahren an. Das versiegelt sie mit einem neuen Schlüssel.
+bundle-exposed = Ein ausgeschlossenes Mitglied konnte die Manifeste von { $workload } lesen. Ersetzen Sie vertrauliche Werte darin, und wenden Sie das Fachverfahren an. Das versiegelt sie mit einem neuen Schlüssel. Bestätigen Sie dann, dass alle neu sind.
+bundle-replaced-means = Sie bestätigen, dass jedes Passwort und jeder Schlüssel in den Manifesten von { $workload } neu ist.

@@ -53,6 +53,7 @@ did-apply-workload-now = hat das Fachverfahren { $name } als Notfall angewendet:
 did-delete-workload = hat das Fachverfahren { $name } gelöscht
 did-apply-secret = hat das Geheimnis { $name } versiegelt
 did-reseal-secret = hat das Geheimnis { $name } für weitere Standorte versiegelt
+did-confirm-replacement = hat bestätigt, dass alle vertraulichen Werte des Geheimnisses { $name } neu sind
 did-delete-secret = hat das Geheimnis { $name } gelöscht
 did-failover = hat einen Failover von { $workload } gestartet
 did-relocate = hat { $workload } auf { $to } verlegt

@@ -2,6 +2,7 @@
 
 about-secret = das Geheimnis { $secret } versiegeln (Revision { $revision })
 about-reseal = das Geheimnis { $secret } (Revision { $revision }) für weitere Standorte versiegeln
+about-confirm-replacement = Bestätigung der neuen Werte des Geheimnisses { $secret }
 about-delete-secret = das Geheimnis { $secret } löschen
 column-secret = Geheimnis
 column-revision = Revision
@@ -16,11 +17,15 @@ secret-excluded = ausgeschlossen
 secret-other-key = nein: der Standort hat einen neuen Versiegelungsschlüssel
 secret-none-to-rotate = Kein Geheimnis ist einem ausgeschlossenen Standort oder einer ausgeschlossenen Organisation bekannt.
 secret-to-rotate = { $count ->
-    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Geben Sie ihm neue Werte, meist mit „verbund secret set“. „verbund describe exclusion“ nennt den ganzen Befehl.
-   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Geben Sie ihnen neue Werte, meist mit „verbund secret set“. „verbund describe exclusion“ nennt für jedes den Befehl.
+    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Geben Sie ihm neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt die Befehle.
+   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Geben Sie ihnen neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt für jedes die Befehle.
 }
 secret-owner-excluded = Eigentümer ausgeschlossen
 secret-former-owner = früherer Eigentümer
+secret-unconfirmed = { $secret } gilt weiter als bekannt bei { $sites }, weil Verbund versiegelte Werte nicht vergleichen kann. Sobald alle Passwörter und Schlüssel darin neu sind, führen Sie aus: { $command }
+secret-exposure-unread = Das Geheimnis ist versiegelt. Ob es weiter als einem ausgeschlossenen Mitglied bekannt gilt, zeigt „verbund get secrets --to-rotate“ ({ $reason }).
+secret-replaced-means = Sie bestätigen, dass jedes Passwort und jeder Schlüssel in { $secret } neu ist: { $keys }. Werte, die nicht vertraulich sind, etwa Benutzernamen, dürfen bleiben.
+secret-replaced-question = Haben Sie alle ersetzt?
 secret-orphaned = Die Organisation, der diese Fachverfahren gehören, ist kein Mitglied mehr, und niemand sonst kann ihre Geheimnisse ändern: { $workloads }. Koordinatoren können ein Fachverfahren einer anderen Organisation übergeben, die dann seine Geheimnisse ersetzt (verbund update workload NAME --org ORGANISATION). Sie können es auch mit seinen Geheimnissen löschen (verbund delete workload NAME)
 secret-recipients = Nur diese Standorte können das Geheimnis öffnen. Ihre Versiegelungsschlüssel mit denen vergleichen, die die Standorte nennen („verbund describe site STANDORT“):
 secret-question = { $count ->
@@ -79,6 +84,9 @@ help-secret-reseal_from-file = Wie bei „secret set“.
 help-secret-reseal_from-env-file = Wie bei „secret set“.
 help-secret-reseal_to = Standort, der das Geheimnis öffnen kann; mehrfach möglich (Vorgabe: alle, an denen das Fachverfahren laufen könnte).
 help-secret-reseal_delegate = Wie bei „secret set“.
+help-secret-confirm-replaced = Bestätigen, dass alle Passwörter und Schlüssel eines Geheimnisses neu sind, damit es nicht mehr als einem ausgeschlossenen Mitglied bekannt gilt
+help-secret-confirm-replaced_name = Name des Geheimnisses.
+help-secret-confirm-replaced_workload = Name des Fachverfahrens.
 
 ### Befunde über Standorte.
 
@@ -125,3 +133,6 @@ page-secret-name-hint = Ein neuer Name legt ein Geheimnis an. Ein vorhandenes be
 page-secret-values = Werte
 page-secret-values-hint = Eine Zeile je Wert: SCHLÜSSEL=WERT. Die Werte werden auf diesem Rechner versiegelt und nie wieder gezeigt.
 page-seal = Versiegeln
+page-replaced = Neue Werte bestätigen
+page-confirm-replaced = { $secret } bestätigen
+page-not-replaced = Sie haben nicht bestätigt, dass die Werte neu sind.

@@ -29,4 +29,5 @@ bundle-in-use = sealed in a bundle
 bundle-no-spare = { $workload }: only { $sites } can open its manifests, so no other site can take it over. Name the sites that may run it in spec.requirements.sites, and apply it.
 bundle-plain = Every site can read the manifests of { $workloads }. To seal them, apply them again.
 bundle-lacking = The manifests of { $workload } are not sealed for { $sites }. Name all sites that may run it in spec.requirements.sites, and apply it. Or a Plattformbetreiber runs this at a site that can open them, with that site's data directory: { $command }
-bundle-exposed = An excluded member could read the manifests of { $workload }. Replace confidential values in them, and apply the workload. That seals them with a new key.
+bundle-exposed = An excluded member could read the manifests of { $workload }. Replace confidential values in them, and apply the workload. That seals them with a new key. Then confirm that all are new.
+bundle-replaced-means = You confirm that every password and key in the manifests of { $workload } is new.

@@ -53,6 +53,7 @@ did-apply-workload-now = applied the workload { $name } as an emergency: { $reas
 did-delete-workload = deleted the workload { $name }
 did-apply-secret = sealed the secret { $name }
 did-reseal-secret = sealed the secret { $name } to further sites
+did-confirm-replacement = confirmed that all confidential values of the secret { $name } are new
 did-delete-secret = deleted the secret { $name }
 did-failover = started a failover of { $workload }
 did-relocate = moved { $workload } to { $to }

@@ -2,6 +2,7 @@
 
 about-secret = sealing the secret { $secret } (revision { $revision })
 about-reseal = sealing the secret { $secret } (revision { $revision }) for more sites
+about-confirm-replacement = confirming the new values of the secret { $secret }
 about-delete-secret = deleting the secret { $secret }
 column-secret = Secret
 column-revision = Revision
@@ -16,11 +17,15 @@ secret-excluded = excluded
 secret-other-key = no: the site has a new sealing key
 secret-none-to-rotate = No secret is known to an excluded site or organisation.
 secret-to-rotate = { $count ->
-    [one] An excluded site knows one secret. Give it new values, usually with "verbund secret set". "verbund describe exclusion" names the whole command.
-   *[other] Excluded sites know { $count } secrets. Give them new values, usually with "verbund secret set". "verbund describe exclusion" names the command for each.
+    [one] An excluded site knows one secret. Give it new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands.
+   *[other] Excluded sites know { $count } secrets. Give them new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands for each.
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
+secret-unconfirmed = { $secret } still counts as known to { $sites }, because Verbund cannot compare sealed values. Once all its passwords and keys are new, run: { $command }
+secret-exposure-unread = The secret is sealed. Run "verbund get secrets --to-rotate" to see whether it still counts as known to an excluded member ({ $reason }).
+secret-replaced-means = You confirm that every password and key in { $secret } is new: { $keys }. Values that are not confidential, such as user names, may stay.
+secret-replaced-question = Have you replaced them all?
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):
 secret-question = { $count ->
@@ -79,6 +84,9 @@ help-secret-reseal_from-file = Same as for "secret set".
 help-secret-reseal_from-env-file = Same as for "secret set".
 help-secret-reseal_to = Site that can open the secret; can be repeated (default: all sites where the workload might run).
 help-secret-reseal_delegate = Same as for "secret set".
+help-secret-confirm-replaced = Confirm that all passwords and keys in a secret are new, so that it no longer counts as known to an excluded member
+help-secret-confirm-replaced_name = Name of the secret.
+help-secret-confirm-replaced_workload = Name of the workload.
 
 ### Findings about sites.
 
@@ -125,3 +133,6 @@ page-secret-name-hint = A new name creates a secret. An existing secret gets the
 page-secret-values = Values
 page-secret-values-hint = One line for each value: KEY=VALUE. The values are sealed on this machine, and are never shown again.
 page-seal = Seal
+page-replaced = Confirm new values
+page-confirm-replaced = Confirm { $secret }
+page-not-replaced = You have not confirmed that the values are new.

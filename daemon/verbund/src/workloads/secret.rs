@@ -2,6 +2,7 @@
 //! Values are sealed in this process, for the sites that may run the workload.
 
 pub mod recipients;
+mod replaced;
 mod seal;
 
 use std::collections::BTreeSet;
@@ -26,6 +27,7 @@ use verbund_view::Table;
 use verbund_view::checklist::copy_replacement;
 use verbund_view::secrets::fingerprint;
 
+use self::replaced::ConfirmReplaced;
 use self::seal::{SecretReseal, SecretSet};
 use crate::app::App;
 use crate::output::{Format, print};
@@ -35,6 +37,7 @@ use crate::output::{Format, print};
 pub enum SecretCommand {
     Set(SecretSet),
     Reseal(SecretReseal),
+    ConfirmReplaced(ConfirmReplaced),
 }
 
 pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
@@ -45,6 +48,7 @@ pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
             Some(directory) => seal::at_site(app, &client, &reseal, &directory).await,
             None => seal::reseal(app, &client, reseal).await,
         },
+        SecretCommand::ConfirmReplaced(args) => replaced::confirm(app, &client, args).await,
     }
 }
 

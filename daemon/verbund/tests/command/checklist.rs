@@ -88,6 +88,15 @@ fn until_copy(scene: &Scene, role: &str, cluster: &str) {
     });
 }
 
+fn add_clusters(scene: &Scene, nord: &Arc<TestCluster>) -> [RunningAgent; 2] {
+    for (site, user) in scene.sites.iter().zip(["anna", "bert"]) {
+        let (name, agents) = (&site.name, site.agents_address());
+        let add = format!("cluster add {name}-1 --agent-dir {name}-1 --agents {agents}");
+        scene.run(user, &format!("{add} --site {name} --network landesnetz")).expect(0);
+    }
+    [scene.agent("nord-1", nord), scene.agent("sued-1", &TestCluster::new("192.0.2.2", false))]
+}
+
 fn kfz() -> Value {
     let mut spec = workload(&[]);
     (spec["mode"], spec["secrets"]) = (json!({ "exclusive": { "fence": "guard" } }), json!(["db"]));
@@ -200,6 +209,7 @@ fn customer_gets_a_new_password(scene: &Scene, nord: &Arc<TestCluster>, page: &P
 
     let set = "secret set zugang --workload melde-db --from-env-file kfz.db.env --yes";
     has(&scene.run("anna", set).expect(0), &["akdb has ordered melde-db", renew]);
+    confirm_on_the_page(scene, page);
     assert!(kinds(&open(scene, 1)).contains("access"), "akdb has the old password");
     page.shows("/orders/melde-db", "has not given you new access data");
 
@@ -211,16 +221,32 @@ fn customer_gets_a_new_password(scene: &Scene, nord: &Arc<TestCluster>, page: &P
     assert_ne!(new, old);
     has(&scene.run("bert", "describe order melde-db"), &["There is new access data"]);
     page.shows("/orders/melde-db", "There is new access data");
-    let key = ObjectKey::new("v1", "Secret", Some("melde-db"), "zugang");
-    until_true("the cluster lacks the customer's password", || {
+    until_value(nord, ["melde-db", "zugang", "POSTGRES_PASSWORD"], &new);
+}
+
+fn until_value(cluster: &TestCluster, [workload, secret, key]: [&str; 3], value: &str) {
+    let object = ObjectKey::new("v1", "Secret", Some(workload), secret);
+    until_true(&format!("{key} of the Secret {secret} has another value"), || {
         let mut found = Value::Null;
-        nord.simulated.tamper(&"melde-db".parse().unwrap(), &key, |body| found = body.clone());
-        found["data"]["POSTGRES_PASSWORD"] == BASE64.encode(new.as_bytes())
+        cluster.simulated.tamper(&workload.parse().unwrap(), &object, |body| found = body.clone());
+        found["data"][key] == BASE64.encode(value.as_bytes())
     });
 }
 
+fn confirm_on_the_page(scene: &Scene, page: &Page) {
+    let is_listed = || scene.run("anna", "get secrets --to-rotate").out.contains("zugang");
+    let secret = scene.run("anna", "get secrets melde-db.zugang -o json").json();
+    let form = format!("name=zugang&version={}", secret["metadata"]["resourceVersion"]);
+    page.shows("/workloads/melde-db/secrets", "Confirm zugang");
+
+    page.send("POST /workloads/melde-db/secrets/replaced", &form);
+    assert!(is_listed(), "the box was not ticked");
+    page.post("/workloads/melde-db/secrets/replaced", &format!("{form}&replaced=on"));
+    assert!(!is_listed());
+}
+
 /// akdb is excluded with its new site, and never returns.
-fn organisation_never_returns(scene: &Scene) {
+fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
     let mut spec = workload(&[]);
     (spec["mode"], spec["standby"]) = (json!({ "parallel": { "copies": 1 } }), Value::Null);
     (spec["organisation"], spec["secrets"]) = (json!("akdb"), json!(["key"]));
@@ -237,6 +263,12 @@ fn organisation_never_returns(scene: &Scene) {
     scene.run("two", &format!("approve {hash} --yes")).expect(8);
     scene.run("anna", &format!("approve {hash} --yes")).expect(0);
 
+    // Another value shows that the site can open what the new owner has resealed.
+    write(scene, "amt.key.password", "resealed");
+    let reseal = "secret reseal key --workload amt --from-file password=amt.key.password --yes";
+    scene.run("anna", reseal).expect(0);
+    until_value(nord, ["amt", "key", "password"], "resealed");
+
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
     write(scene, "amt.key.password", "third");
     follow(scene, 2);
@@ -251,14 +283,8 @@ fn organisation_never_returns(scene: &Scene) {
 #[ignore = "system: make test-system"]
 fn printed_commands_lead_from_exclusion_to_readmission() {
     let scene = Scene::new();
-    for (site, user) in scene.sites.iter().zip(["anna", "bert"]) {
-        let (name, agents) = (&site.name, site.agents_address());
-        let add = format!("cluster add {name}-1 --agent-dir {name}-1 --agents {agents}");
-        scene.run(user, &format!("{add} --site {name} --network landesnetz")).expect(0);
-    }
     let nord = TestCluster::new("192.0.2.1", false);
-    let _nord = scene.agent("nord-1", &nord);
-    let _sued = scene.agent("sued-1", &TestCluster::new("192.0.2.2", false));
+    let _agents = add_clusters(&scene, &nord);
     let to_nord = format!("--address {} --data-dir nord/data", scene.sites[0].admin_address());
     scene.run("bert", &format!("context add bert --replace {to_nord}")).expect(0);
     scene.sites[0].add_context(&scene.cli, "thief", "bert").unwrap();
@@ -310,5 +336,31 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
         assert!(report.contains(text), "{text}: {report}");
     }
 
-    organisation_never_returns(&scene);
+    organisation_never_returns(&scene, &nord);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn one_changed_value_does_not_finish_the_secrets_of_the_manifests() {
+    let scene = Scene::new();
+    let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
+    let apply = |mail: &str| {
+        let mut spec = workload(&[]);
+        let secret = |name: &str, password: &str| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": { "password": password } });
+        spec["mode"] = kfz()["mode"].clone();
+        spec["manifests"] = json!([secret("db", "first"), secret("mail", mail)]);
+        scene.apply("anna", "Workload", "kfz", &spec).expect(0)
+    };
+    let is_open = || open(&scene, 1).iter().any(|item| item["id"] == "secret/kfz.manifest-secrets");
+    let confirm = "verbund secret confirm-replaced manifest-secrets --workload kfz";
+
+    apply("first");
+    exclude(&scene, "site sued");
+    until_true("the checklist lacks the secret", is_open);
+    has(&paste(&scene, "anna", confirm).expect(1), &["sued knows the present values"]);
+
+    has(&apply("second"), &["still counts as known to sued", confirm]);
+    assert!(is_open(), "sued knows the password in db");
+    has(&paste(&scene, "anna", confirm).expect(0), &["db, mail"]);
+    assert!(!is_open());
 }

@@ -14,6 +14,7 @@ use verbund_model::resource::{
 use verbund_model::{Document, OrgName, Refusal, SecretName, WorkloadName, phrase};
 use verbund_planner::kinds_of;
 
+use super::Values;
 use super::data_form::check_data;
 use super::form;
 use super::secret::check_sealed;
@@ -140,7 +141,9 @@ impl CommandContext<'_> {
     pub(super) fn finish_upload(&mut self, workload: &Workload) {
         if let Some(key) = self.state.uploaded_key(workload).cloned() {
             self.take_upload(&(workload.organisation.clone(), workload.name.clone()));
-            self.put(key);
+            let at = (workload.name.clone(), key.name.clone());
+            let (exposed, earlier) = self.state.exposure_before(&at, Values::Changed);
+            self.put_secret(SealedSecret { exposed, ..key }, earlier);
         }
     }
 
@@ -181,7 +184,7 @@ impl CommandContext<'_> {
 
         for key in needless {
             self.take_parts(&key.value);
-            self.delete::<SealedSecret>(&(workload.clone(), key.value.name.clone()));
+            self.remove_secret(&(workload.clone(), key.value.name.clone()));
         }
     }
 

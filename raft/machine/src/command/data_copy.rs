@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_model::resource::{
     CopyRole, Data, DataCopy, FileGap, Files, Handover, HandoverKind, Lease, Millis, PlacedCopy,
-    Placement, SealedSecret, Workload,
+    Placement, Workload,
 };
 use verbund_model::{ClusterName, SiteName, WorkloadName};
 
@@ -219,7 +219,7 @@ impl CommandContext<'_> {
 
     fn delete_copied_secret(&mut self, workload: &WorkloadName, secret: &str) {
         if let Some(name) = Data::sealed_name(secret) {
-            self.delete::<SealedSecret>(&(workload.clone(), name));
+            self.remove_secret(&(workload.clone(), name));
         }
     }
 

@@ -8,6 +8,7 @@ use verbund_model::phrase::{self};
 use verbund_model::resource::{Recipient, Sealed, SealedSecret, Site};
 use verbund_model::{Accepted, Refusal, SecretName, SiteName, WorkloadName};
 
+use super::Values;
 use crate::Held;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
 use crate::format::BUNDLES;
@@ -26,7 +27,7 @@ impl CommandContext<'_> {
         workload: &WorkloadName,
         name: &SecretName,
         sealed: &Sealed,
-        same_values: bool,
+        values: Values,
         delegated: bool,
     ) -> Decision {
         let owner = self.living(workload)?;
@@ -43,7 +44,7 @@ impl CommandContext<'_> {
                 phrase::not_next_revision(sealed.revision, last + 1),
             ));
         }
-        if same_values && old.is_none() {
+        if values == Values::Same && old.is_none() {
             return Err(invalid("sameValues", phrase::no_revision_before()));
         }
         if old.is_none() {
@@ -55,14 +56,13 @@ impl CommandContext<'_> {
         self.state.check_recipients("sealed.recipients", &sealed.recipients)?;
         self.state.check_room(workload, name, sealed)?;
 
-        let same = old.filter(|_| same_values);
+        let same = old.filter(|_| values == Values::Same);
         let values_since = same.map_or(sealed.revision, |old| old.values_since);
-        let before = same.map(|old| old.exposed.clone()).unwrap_or_default();
         // After a handover, the former owner knows the values until they are replaced.
         let organisation = same.map_or(organisation, |old| old.organisation.clone());
-        let exposed = before.into_iter().chain(sealed.recipients.keys().cloned()).collect();
+        let (exposed, earlier) = self.state.exposure_before(&key, values);
 
-        self.put(SealedSecret {
+        let secret = SealedSecret {
             workload: workload.clone(),
             name: name.clone(),
             organisation,
@@ -70,7 +70,8 @@ impl CommandContext<'_> {
             delegated,
             values_since,
             exposed,
-        });
+        };
+        self.put_secret(secret, earlier);
         self.put_release(workload, release);
         Ok(self.changed())
     }
@@ -110,7 +111,6 @@ impl CommandContext<'_> {
                 continue;
             }
             secret.sealed.recipients.insert(site.clone(), recipient.clone());
-            secret.exposed.insert(site.clone());
         }
 
         if secret == self.existing::<SealedSecret>(&key)?.value {
@@ -119,7 +119,7 @@ impl CommandContext<'_> {
         within(phrase::recipients, secret.sealed.recipients.len() as u64, MAX_RECIPIENTS)?;
         self.state.check_room(workload, name, &secret.sealed)?;
 
-        self.put(secret);
+        self.put_secret(secret, self.state.earlier_readers(&key));
         Ok(self.changed())
     }
 
@@ -141,7 +141,7 @@ impl CommandContext<'_> {
 
         let owner = self.state.workload(workload).map(|held| &held.value);
         let release = self.prepare_release(workload, owner)?;
-        self.delete::<SealedSecret>(&key);
+        self.remove_secret(&key);
         self.put_release(workload, release);
         Ok(self.changed())
     }

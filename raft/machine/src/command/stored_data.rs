@@ -9,8 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cluster, CopyRole, SealedSecret, StoredData, StoredObject, StoredReport, Usage, Waiting,
-    Workload,
+    Cluster, CopyRole, StoredData, StoredObject, StoredReport, Usage, Waiting, Workload,
 };
 use verbund_model::{Accepted, ClusterName, OrgName, Refusal, WorkloadName};
 
@@ -119,7 +118,7 @@ impl CommandContext<'_> {
             return;
         }
         for secret in self.state.index.secrets.of(workload) {
-            self.delete::<SealedSecret>(&(workload.clone(), secret));
+            self.remove_secret(&(workload.clone(), secret));
         }
     }
 

@@ -14,6 +14,7 @@ use crate::exclusions::{exclude, site_order};
 use crate::market::{Market, ordered_spec, workload};
 use crate::neighbours::ingress;
 use crate::scenario::{Scenario, apply, restored, spec, unreachable};
+use crate::secret_exposure::confirm;
 use crate::secrets::sealed;
 use crate::support::build::name;
 
@@ -292,7 +293,7 @@ fn other_organisation_cannot_disturb_an_upload() {
 }
 
 #[test]
-fn exclusion_lists_the_bundle_until_the_next_one() {
+fn exclusion_lists_the_bundle_until_the_next_one_is_confirmed() {
     let mut scenario = scenario();
     release(&mut scenario, 1, &["nord", "site-c"]);
     let early = parts(&scenario, 2, &["nord", "site-c"]);
@@ -304,6 +305,9 @@ fn exclusion_lists_the_bundle_until_the_next_one() {
     refused(&mut scenario, apply("w", bundled(2, plain())), "site-c");
 
     release(&mut scenario, 3, &["nord"]);
+    assert_eq!(scenario.federation.state.secrets_to_rotate().count(), 1);
+    scenario.federation.act(&scenario.ada(), confirm(bundle(3).as_str()));
+    release(&mut scenario, 4, &["nord"]);
     assert_eq!(scenario.federation.state.secrets_to_rotate().count(), 0);
 }
 

@@ -58,6 +58,7 @@ mod rotation;
 mod runs;
 mod scenario;
 mod sealing;
+mod secret_exposure;
 mod secrets;
 mod sessions;
 mod shares;

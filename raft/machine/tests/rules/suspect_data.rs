@@ -10,6 +10,7 @@ use crate::data_copies::{with_files, with_secret};
 use crate::databases::{CLUSTERS, Scene, drill, site_of, with_data};
 use crate::exclusions::{exclude, site_order};
 use crate::scenario::{Scenario, apply, ended, restored};
+use crate::secret_exposure::{confirm, seal};
 use crate::support::build::name;
 
 use ReplicaState::{Current, Detached, Joining, Streaming};
@@ -318,4 +319,21 @@ fn outage_doubts_copied_secrets_too() {
 
     let state = &scene.scenario.federation.state;
     assert_eq!(state.outages_of(&name("w")).next_back().unwrap().files, Some(Missing::Unknown));
+}
+
+#[test]
+fn database_moves_only_after_its_exposed_secrets_are_replaced() {
+    let mut scene = Scene::current();
+    let (primary, standby) = (scene.primary.clone(), scene.standby.clone());
+    let third = CLUSTERS.into_iter().find(|one| *one != primary && *one != standby).unwrap();
+    let order = site_order(&scene.scenario.federation, site_of(third));
+    exclude(&mut scene.scenario, order);
+    seal(&mut scene.scenario, "db-sites-ca", &[site_of(&primary), site_of(&standby)], false);
+
+    let relocate = Command::Relocate { workload: name("w"), to: name(&standby), emergency: None };
+    assert!(scene.refused(relocate.clone()).contains("knows the secret db-sites-ca"));
+
+    scene.act(confirm("db-sites-ca"));
+    scene.act(relocate);
+    assert_eq!(scene.active(), None);
 }

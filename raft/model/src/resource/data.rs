@@ -57,6 +57,12 @@ impl Data {
     /// A copied object has an id: the name of a Secret, or this prefix and the name of a ConfigMap.
     pub const CONFIG_MAP: &str = "configmap/";
 
+    /// Returns true if the copied object with this id is a Secret, and the agent has not created it.
+    #[must_use]
+    pub fn is_owners_secret(id: &str) -> bool {
+        id != Self::FILES_KEY && !id.starts_with(Self::CONFIG_MAP)
+    }
+
     #[must_use]
     pub fn database(&self) -> Option<Postgres> {
         Some(Postgres { postgres: self.postgres.clone()?, wait: self.wait })

@@ -53,7 +53,38 @@ pub struct SealedSecret {
     pub delegated: bool,
     /// Revision that introduced the present values. Later revisions contain the same values.
     pub values_since: u64,
-    /// All sites that could ever open the present values. If one of them is excluded, the values
-    /// must be replaced.
+    /// All sites that could ever open the present values. From log format 9 on, also those that
+    /// could open earlier values, until the owner confirms their replacement. If one of them is
+    /// excluded, the values must be replaced.
     pub exposed: BTreeSet<SiteName>,
+}
+
+impl SealedSecret {
+    /// The name of the secret with the Secrets from the manifests, and the prefix of its parts.
+    pub const OF_MANIFESTS: &str = "manifest-secrets";
+
+    /// Returns true for the name of one of several parts of that secret.
+    #[must_use]
+    pub fn is_part(name: &SecretName) -> bool {
+        let rest = name.as_str().strip_prefix(Self::OF_MANIFESTS);
+        let number = rest.and_then(|rest| rest.strip_prefix('-'));
+        number.is_some_and(|hex| hex.len() == 8 && hex.bytes().all(|b| b.is_ascii_hexdigit()))
+    }
+
+    /// Returns true for the name of that secret, and of each of its parts.
+    #[must_use]
+    pub fn is_of_manifests(name: &SecretName) -> bool {
+        Self::is_part(name) || name.as_str() == Self::OF_MANIFESTS
+    }
+}
+
+/// The owner's word that a secret has kept no confidential value of its earlier revisions. Needs
+/// log format 9.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Replacement {
+    /// Name of the workload.
+    pub workload: WorkloadName,
+    /// Name of the secret.
+    pub name: SecretName,
 }

@@ -92,7 +92,8 @@ fn keep_or_move(
     }
 
     if leased {
-        if draft.may_move() && draft.should_leave(serving) {
+        if draft.may_move() && draft.should_leave(serving) && draft.check_database_is_open().is_ok()
+        {
             move_if_possible(draft, serving);
         }
         return Ok(());
@@ -151,9 +152,12 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
     if let Some(refused) = draft.unfit(&target, &[]) {
         return Err(refused);
     }
-    // The old primary would stop, and the new one would wait for its last rows.
-    if serving.is_some() && draft.request.cause != Cause::Failover && draft.standby_is_behind() {
-        return Err(Refused::LacksData { cluster: target });
+    if serving.is_some() && draft.request.cause != Cause::Failover {
+        draft.check_database_is_open()?;
+        // The old primary would stop, and the new one would wait for its last rows.
+        if draft.standby_is_behind() {
+            return Err(Refused::LacksData { cluster: target });
+        }
     }
 
     if let Some(other) = draft.placement.target.take_if(|other| *other != target) {

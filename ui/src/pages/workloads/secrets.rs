@@ -9,9 +9,10 @@ use verbund_model::WorkloadName;
 use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_operations::action::Risk as _;
+use verbund_operations::members::former::Former;
 use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::setting::{self, Request, Risk, Values};
-use verbund_operations::workloads::secret::{recipients, values};
+use verbund_operations::workloads::secret::{recipients, replacement, values};
 use verbund_texts::{listed, t};
 use verbund_view::secrets;
 
@@ -65,7 +66,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     let action = path("/workloads", name) + "/secrets";
     let form = Form { action, fields, button: t!("page-seal"), ..Form::default() };
 
-    let sections = vec![
+    let mut sections = vec![
         section("list", t!("page-secrets"), vec![Block::Table(table)]),
         section(
             "set",
@@ -77,6 +78,10 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
             ],
         ),
     ];
+
+    let former = Former::read_stale(&ui.live).await?;
+    let forms = Vec::from_iter(all.iter().filter_map(|secret| confirmation(ui, &former, secret)));
+    sections.extend((!forms.is_empty()).then(|| section("replaced", t!("page-replaced"), forms)));
 
     let mut lead = Vec::new();
     lead.extend(explain_copies(all.iter().map(AsRef::as_ref)).map(Block::Text));
@@ -97,6 +102,35 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     Ok(Page { title: t!("page-secrets-of", workload = name), lead, sections, ..Page::default() })
 }
 
+/// Returns the form for a secret that a former member may know, but can no longer open.
+fn confirmation(ui: &WebUi, former: &Former, secret: &SealedSecret) -> Option<Block> {
+    let sites = former.knowing(secret);
+    if sites.is_empty() || sites.iter().any(|site| secret.sealed.recipients.contains_key(*site)) {
+        return None;
+    }
+
+    let (workload, name) = (secret.workload.as_str(), secret.name.as_str());
+    let (version, _) = ui.live.version(Kind::Secret, &format!("{workload}.{name}"))?;
+    let fields = vec![
+        Field::Hidden("name", name.to_owned()),
+        Field::Hidden("version", version.to_string()),
+        Field::Tick { name: "replaced", label: replacement::statement(secret) },
+    ];
+    let action = path("/workloads", workload) + "/secrets/replaced";
+    let button = t!("page-confirm-replaced", secret = name);
+    Some(Block::Form(Form { action, fields, button, ..Form::default() }))
+}
+
+pub async fn confirm_replaced(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Failure> {
+    if !form.has("replaced") {
+        return Err(Failure::usage(t!("page-not-replaced")).remedy(t!("page-tick")));
+    }
+
+    let (name, version) = (form.parse("name")?, form.parse("version")?);
+    ui.write_if(replacement::confirm(workload.parse()?, name, version)).await?;
+    Ok(format!("/workloads/{workload}/secrets"))
+}
+
 /// Seals and saves the values of a form.
 pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Failure> {
     let request = Request {
@@ -109,11 +143,11 @@ pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Fai
     let read = || values::of_text(form.get("values"), &mut say);
 
     let preview = setting::preview(&ui.client, request, read).await?;
-    setting::submit(&ui.client, &preview, &[]).await?;
+    let put = setting::submit(&ui.client, &preview, &[]).await?;
 
     // The page lists unused secrets at every visit.
     let risks = preview.risks.iter().filter(|risk| !matches!(risk, Risk::Unused { .. }));
-    let warnings: Vec<String> = risks.map(Risk::text).collect();
+    let warnings: Vec<String> = risks.map(Risk::text).chain(put.reminder).collect();
     if !warnings.is_empty() {
         ui.results.tell(Tone::Warning, warnings.join(" "));
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::time::sleep;
-use verbund_model::resource::{Address, Millis};
+use verbund_model::resource::{Address, Millis, SealedSecret};
 use verbund_testbed::postgres_image;
 
 use super::document::{FIRST_PASSWORD, NAME, NEIGHBOUR, ROLE, client_of_site, neighbour};
@@ -87,6 +87,7 @@ impl Trial<'_> {
         self.exclude(Quorum::Kept).await?;
         step("the owner replaces the CA", async || self.set_new_ca()).await?;
         self.apply(&self.document(NEW_PASSWORD)?)?;
+        self.confirm_replaced()?;
         self.expect_session(Client::Member, true).await?;
 
         self.0.revive(CLEAN)?;
@@ -99,6 +100,11 @@ impl Trial<'_> {
         self.0
             .run(&["secret", "set", "db-sites-ca", "--workload", NAME, "--new-ca", "--yes"])
             .map(drop)
+    }
+
+    fn confirm_replaced(&self) -> Result<()> {
+        let secret = SealedSecret::OF_MANIFESTS;
+        self.0.run(&["secret", "confirm-replaced", secret, "--workload", NAME, "--yes"]).map(drop)
     }
 
     async fn log_in(&self, client: Client, password: &str) -> Result<()> {
@@ -114,13 +120,14 @@ impl Trial<'_> {
 
     /// Replaces the secrets in three steps. The old password must never pass the port.
     pub(super) async fn replace_credentials(&self, cut: Millis) -> Result<()> {
-        // The log takes all Secrets of the manifests for new if one value has changed.
+        // The owner confirms by mistake: she has only added a Secret.
         let mut unchanged = self.document(FIRST_PASSWORD)?;
         let mail = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "mail" },
             "stringData": { "password": NEW_PASSWORD } });
         unchanged["spec"]["manifests"].as_array_mut().context("no manifests")?.push(mail);
         self.set_new_ca()?;
         self.apply(&unchanged)?;
+        self.confirm_replaced()?;
         sleep(CLOSING_TIME.saturating_sub(Duration::from_millis(now() - cut))).await;
         self.expect_closed("still knows the value of the Secret report").await?;
 

@@ -35,7 +35,7 @@ impl Access {
         if secrets.clone().any(|secret| excluded.knows(secret)) {
             return Some(Self::Known);
         }
-        // New values erase who knew the old ones, so only the order of the changes shows this.
+        // A replacement erases who knew the old values, so only the order of the changes shows this.
         let is_new =
             |secret: &SecretOutline| secret.was_replaced && secret.version > excluded.index;
         (set < excluded.index && secrets.any(is_new)).then_some(Self::Outdated)

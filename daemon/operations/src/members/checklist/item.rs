@@ -6,13 +6,15 @@ use verbund_machine::planner::Protection;
 use verbund_model::catalogue::{Order, OrderName};
 use verbund_model::resource::Waiting;
 use verbund_model::{
-    ClusterName, FindingName, KeyId, OrgName, SiteName, TaskName, TicketName, UserId, WorkloadName,
+    ClusterName, FindingName, KeyId, OrgName, SecretName, SiteName, TaskName, TicketName, UserId,
+    WorkloadName,
 };
 use verbund_texts::{listed, t};
 
 use super::Excluded;
 use crate::shell::quoted;
 use crate::workloads::secret::outline::{SecretOutline, Source};
+use crate::workloads::secret::replacement;
 use crate::workloads::unconfirmed::confirmation;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,6 +70,8 @@ pub enum What {
         customer: OrgName,
         is_by_hand: bool,
         is_known: bool,
+        /// The secrets of its workload that the excluded members know.
+        secrets: Vec<SecretName>,
     },
     /// The provider of a service without a workload is excluded.
     Provider {
@@ -207,8 +211,11 @@ impl Item {
             }
             What::LaterKey { key, .. } => self.revocation(key),
             What::OrderKey => "verbund create order-key".to_owned(),
-            What::Secret { secret, source } => secret.replacement(source),
-            What::Access { order, is_by_hand, .. } => renewal(order, *is_by_hand),
+            What::Secret { secret, source } => return secret.rotation(source, &excluded.sites),
+            What::Access { order, is_by_hand, secrets, .. } => {
+                let confirmations = secrets.iter().map(|name| replacement::command(order, name));
+                return [renewal(order, *is_by_hand)].into_iter().chain(confirmations).collect();
+            }
             What::Provider { order } => format!("verbund delete order {order}"),
             What::Finding(name) => format!("verbund delete finding {name}"),
             What::Files { workload, cluster } => {
@@ -240,8 +247,8 @@ pub(super) fn renewal(order: &OrderName, is_by_hand: bool) -> String {
 }
 
 impl What {
-    pub(super) fn access(order: &Order, is_known: bool) -> Self {
+    pub(super) fn access(order: &Order, is_known: bool, secrets: Vec<SecretName>) -> Self {
         let (name, customer) = (order.name.clone(), order.customer.clone());
-        Self::Access { order: name, customer, is_by_hand: order.is_by_hand(), is_known }
+        Self::Access { order: name, customer, is_by_hand: order.is_by_hand(), is_known, secrets }
     }
 }

@@ -221,14 +221,17 @@ impl<'a> Scope<'a> {
         }
         // A hand-over drops the access data.
         if order.access.is_none() && !self.excluded.organisations.is_empty() {
-            return Some(of(&order.provider, What::access(order, true)));
+            return Some(of(&order.provider, What::access(order, true, Vec::new())));
         }
 
         let needs = self.all.workloads.get(&order.name).filter(|_| order.has_workload)?;
         let given = |secret: &&SecretOutline| needs.source(&secret.name) == Source::Given;
         let set = self.facts.access_set.get(&order.name).copied().unwrap_or(version);
-        let access = Access::open(self.excluded, self.secrets_of(&order.name).filter(given), set)?;
-        Some(of(&order.provider, What::access(order, access == Access::Known)))
+        let secrets = self.secrets_of(&order.name).filter(given);
+        let access = Access::open(self.excluded, secrets.clone(), set)?;
+
+        let known = secrets.filter(|one| self.excluded.knows(one)).map(|one| one.name.clone());
+        Some(of(&order.provider, What::access(order, access == Access::Known, known.collect())))
     }
 
     fn secret(&self, secret: &SecretOutline) -> Option<Item> {

@@ -225,6 +225,12 @@ impl Delivery {
         document
     }
 
+    /// Returns true if all values of a secret are random.
+    pub(super) fn generates(&self, secret: &SecretName) -> bool {
+        let is_random = |value: &SecretValue| matches!(value, SecretValue::Random);
+        self.secrets.get(secret).is_some_and(|values| values.values().all(is_random))
+    }
+
     /// Returns the values of a workload's secrets. Random ones are new, unless the customer already
     /// has them in `access`.
     pub(super) fn secrets(&self, workload: &Workload, access: &Access) -> Secrets {

@@ -139,7 +139,7 @@ impl NextBundle {
 
         let equivalent = key.zip(to.as_ref()).filter(|(key, to)| recipients::can_open(key, to));
         let same = equivalent.filter(|(key, to)| {
-            key.exposed.iter().eq(to.keys())
+            key.sealed.recipients.keys().eq(to.keys())
                 && key.organisation == workload.organisation
                 && now.is_some_and(|now| now.spec.manifests == workload.spec.manifests)
         });
@@ -206,6 +206,10 @@ impl NextBundle {
         let has_database = workload.spec.requirements.kinds.contains(&Postgres::required_kind());
         let ignored = [Some(Rule::Consent), has_database.then_some(Rule::ApiKinds)];
         recipients::in_report(client, report, &Vec::from_iter(ignored.into_iter().flatten())).await
+    }
+
+    pub(super) const fn name(&self) -> &SecretName {
+        &self.declared.name
     }
 
     /// Seals the manifests of a workload with a new key, and uploads them. Until the workload is

@@ -21,17 +21,6 @@ use crate::workloads::secret;
 /// Milliseconds after which a command no longer submits the document for its parts.
 const ABANDONED: u64 = 3_600_000;
 
-/// Returns true for the name of one of several parts.
-pub(super) fn is_part(name: &SecretName) -> bool {
-    let number = name.as_str().strip_prefix(FIXED).and_then(|rest| rest.strip_prefix('-'));
-    number.is_some_and(|number| number.len() == 8 && number.bytes().all(|b| b.is_ascii_hexdigit()))
-}
-
-/// Returns true for the name of a part, and for that of the single secret.
-fn is_fixed(name: &SecretName) -> bool {
-    is_part(name) || name.as_str() == FIXED
-}
-
 /// Returns a secret for each of these values. `now` is the workload in the state.
 pub(super) async fn parts(
     client: &Client,
@@ -47,13 +36,16 @@ pub(super) async fn parts(
         return Ok(vec![Part { name, values, old, same, delegated: false }]);
     }
 
-    let named = now.iter().flat_map(|now| &now.spec.sealed_manifests).filter(|name| is_part(name));
+    let named = now
+        .iter()
+        .flat_map(|now| &now.spec.sealed_manifests)
+        .filter(|name| SealedSecret::is_part(name));
     let named: BTreeSet<&SecretName> = named.collect();
     let (mut missing, mut known) = (named.clone(), Vec::new());
     for (name, resource) in stored(client, workload, &[]).await? {
         missing.remove(&name);
         let old: SealedSecret = from_resource(&resource)?;
-        let note = Note::read(client, &old).filter(|_| is_part(&name));
+        let note = Note::read(client, &old).filter(|_| SealedSecret::is_part(&name));
         known.extend(note.map(|note| (note, (resource.metadata.resource_version, old))));
     }
 
@@ -107,9 +99,10 @@ impl Cleanup<'_> {
         workload: &WorkloadName,
     ) -> Result<(), Failure> {
         let all = stored(client, workload, &["revision"]).await?;
-        let has_parts = self.named.iter().any(|name| is_part(name));
-        let is_missing =
-            |name: &SecretName| is_fixed(name) && all.iter().all(|(there, _)| there != name);
+        let has_parts = self.named.iter().any(|name| SealedSecret::is_part(name));
+        let is_missing = |name: &SecretName| {
+            SealedSecret::is_of_manifests(name) && all.iter().all(|(there, _)| there != name)
+        };
 
         // Until the workload has all its parts, the others are the only Secrets in the log.
         if self.named.iter().any(|name| is_missing(name)) {
@@ -125,7 +118,8 @@ impl Cleanup<'_> {
             };
             if is_over
                 && !self.named.contains(&name)
-                && (is_part(&name) || (has_parts && is_fixed(&name)))
+                && (SealedSecret::is_part(&name)
+                    || (has_parts && SealedSecret::is_of_manifests(&name)))
             {
                 client.write_if(secret::delete(workload.clone(), name.clone())).await?;
                 Note::remove(client, workload, &name);
@@ -153,16 +147,17 @@ pub(super) fn check_named(
     own: &SecretValues,
 ) -> Result<(), Failure> {
     let current: BTreeSet<_> = now.iter().flat_map(|now| &now.spec.sealed_manifests).collect();
-    let has_parts = current.iter().any(|name| is_part(name));
+    let has_parts = current.iter().any(|name| SealedSecret::is_part(name));
     let is_gone = |name: &&SecretName| {
-        (is_part(name) || (has_parts && is_fixed(name))) && !current.contains(name)
+        (SealedSecret::is_part(name) || (has_parts && SealedSecret::is_of_manifests(name)))
+            && !current.contains(name)
     };
 
     let (named, workload) = (&workload.spec.sealed_manifests, workload.name.as_str());
     if let Some(part) = named.iter().find(is_gone) {
         return Err(Failure::new(t!("limit-part-gone", workload = workload, part = part.as_str())));
     }
-    if named.iter().any(is_part) && !own.is_empty() {
+    if named.iter().any(SealedSecret::is_part) && !own.is_empty() {
         return Err(Failure::new(t!("limit-parts-beside", workload = workload)));
     }
     Ok(())
@@ -171,7 +166,9 @@ pub(super) fn check_named(
 /// Returns a workload without the names of its parts, which differ at each sealing.
 pub(in crate::workloads) fn without_part_names(workload: &Workload) -> Workload {
     let mut workload = workload.clone();
-    let name = |name: SecretName| FIXED.parse().ok().filter(|_| is_part(&name)).unwrap_or(name);
+    let name = |name: SecretName| {
+        FIXED.parse().ok().filter(|_| SealedSecret::is_part(&name)).unwrap_or(name)
+    };
     workload.spec.sealed_manifests = workload.spec.sealed_manifests.into_iter().map(name).collect();
     workload
 }

@@ -8,6 +8,7 @@ use verbund_model::resource::{Bundle, Data, Mode, SealedSecret, Standby, Workloa
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{OrgName, SecretName, SiteName, WorkloadName};
 
+use super::replacement;
 use crate::cache::lists::Lists;
 use crate::shell::quoted;
 use crate::workloads::prepare::{holds_generated_values, holds_only_secrets};
@@ -77,9 +78,28 @@ impl SecretOutline {
         })
     }
 
-    /// Returns the command that replaces its values. For a copy, it only shows the progress.
+    /// Returns the commands that replace the values which these sites know, and confirm that.
     #[must_use]
-    pub fn replacement(&self, source: &Source) -> String {
+    pub fn rotation(&self, source: &Source, sites: &BTreeSet<SiteName>) -> Vec<String> {
+        let (replace, confirm) =
+            (self.replacement(source), replacement::command(&self.workload, &self.name));
+
+        // `apply` gives these a new name, which the confirmation needs.
+        if *source == Source::Bundle || SealedSecret::is_part(&self.name) {
+            let is_changed = !sites.is_disjoint(&(&self.exposed - &self.recipients));
+            return vec![if is_changed { confirm } else { replace }];
+        }
+        let is_given = match source {
+            Source::Given | Source::Manifests => true,
+            Source::Authority => !self.delegated,
+            Source::Copy(id) => Data::is_owners_secret(id),
+            Source::Bundle | Source::Generated | Source::Unused => false,
+        };
+        [replace].into_iter().chain(is_given.then_some(confirm)).collect()
+    }
+
+    /// Returns the command that replaces its values. For a copy, it only shows the progress.
+    fn replacement(&self, source: &Source) -> String {
         let Self { workload, name, .. } = self;
         match source {
             Source::Given => self.with_files("set"),

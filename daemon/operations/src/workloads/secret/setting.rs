@@ -12,7 +12,7 @@ use verbund_texts::{listed, t};
 
 use super::outline::{Needs, Source};
 use super::recipients::{self, Recipients};
-use super::{Put, SecretToSeal, existing, find, manifests, put};
+use super::{Origin, Put, SecretToSeal, existing, find, manifests, put};
 use crate::action::{self, Loss, SubmitError};
 use crate::cache::lists::Lists as _;
 use crate::members::checklist::access::renewal;
@@ -139,8 +139,12 @@ pub async fn submit(
     let Preview { request, workload, values, old, to, risks } = preview;
     action::check(risks, accepted)?;
 
-    let same_values = request.values == Values::Same;
-    let to_seal = SecretToSeal { workload, name: &request.name, values, to, same_values };
+    let origin = match request.values {
+        Values::New => Origin::Given,
+        Values::Same => Origin::Same,
+        Values::NewAuthority => Origin::Generated,
+    };
+    let to_seal = SecretToSeal { workload, name: &request.name, values, to, origin };
     let was_delegated = old.as_ref().is_some_and(|(_, old)| old.delegated);
     Ok(put(client, &to_seal, request.delegate.unwrap_or(was_delegated), old.clone()).await?)
 }

@@ -117,6 +117,7 @@ async fn seal(
 
     print_result(app, &secret, &put, &preview.to.keys().cloned().collect())?;
     after.iter().for_each(|risk| say(&risk.text()));
+    put.reminder.iter().for_each(|text| say(text));
     Ok(Exit::Ok)
 }
 

@@ -7,6 +7,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, ClusterName, Refusal, WorkloadName, phrase};
 
+use crate::command::Values;
 use crate::command_context::{CommandContext, Decision, invalid};
 use crate::format::{MOVE_LIMITS, is_of_snapshots};
 use crate::limits::move_limit;
@@ -124,7 +125,12 @@ impl CommandContext<'_> {
             return Ok(false);
         }
 
-        self.apply_secret(workload, &name, sealed, same_values, false)?;
+        let values = match (same_values, Data::is_owners_secret(secret)) {
+            (true, _) => Values::Same,
+            (false, true) => Values::Changed,
+            (false, false) => Values::Harmless,
+        };
+        self.apply_secret(workload, &name, sealed, values, false)?;
         Ok(true)
     }
 

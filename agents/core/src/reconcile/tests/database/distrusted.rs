@@ -165,6 +165,10 @@ fn only_exposed_credentials_close_the_port() {
         site.copy.distrust.exposed = [exposed.parse().unwrap()].into();
         assert_eq!(String::from_iter(exposure(&site.copy).known), wanted, "{exposed}");
     }
+
+    site.copy.distrust.exposed = ["db-sites-ca", "password"].map(|one| one.parse().unwrap()).into();
+    site.copy.distrust.changed = ["password".parse().unwrap()].into();
+    assert_eq!(String::from_iter(exposure(&site.copy).changed), "login");
 }
 
 #[test]

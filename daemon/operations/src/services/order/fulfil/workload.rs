@@ -121,9 +121,14 @@ impl Provider<'_> {
 
             let to = recipients::resolve(self.client, &workload.name, &[]).await?;
             // The provider does not keep the values, so the sites may seal them for further sites.
-            let same_values = old.is_some() && again == Some(Values::Same);
-            let to_seal = SecretToSeal { workload, name, values: &values, to: &to, same_values };
-            secret::put(self.client, &to_seal, true, old).await?;
+            let origin = match again {
+                Some(Values::Same) => secret::Origin::Same,
+                _ if self.delivery.generates(name) => secret::Origin::Generated,
+                _ => secret::Origin::Given,
+            };
+            let to_seal = SecretToSeal { workload, name, values: &values, to: &to, origin };
+            let put = secret::put(self.client, &to_seal, true, old).await?;
+            put.reminder.iter().for_each(|text| (self.tell)(text));
         }
         Ok(())
     }
