@@ -108,6 +108,7 @@ fn extent(duty: Duty) -> String {
         Duty::Evidence => t!("checklist-evidence-hint"),
         Duty::Soundness => t!("checklist-soundness-hint"),
         Duty::Credentials => t!("checklist-credentials-hint"),
+        Duty::Takeover => t!("checklist-takeover-hint"),
         Duty::Data => t!("checklist-data-hint"),
     }
 }
@@ -133,7 +134,10 @@ pub fn copy_replacement(workload: &str, id: &str) -> String {
         id if id.starts_with(Data::CONFIG_MAP) => {
             t!("secret-rotate-config-map", workload = workload, name = Data::object_of(id).1)
         }
-        name => t!("secret-rotate-copy", workload = workload, secret = name),
+        name => {
+            let copy = listed(Data::sealed_name(name));
+            t!("secret-rotate-copy", workload = workload, secret = name, copy = copy)
+        }
     }
 }
 

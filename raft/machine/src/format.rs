@@ -41,7 +41,7 @@ pub const SUSPECT_DATA: u32 = 9;
 /// From this format on, a site deletes data only on an order that the log has.
 pub const RECORDED_CLEARINGS: u32 = 9;
 /// From this format on, new values end the exposure of a secret only once its owner confirms them.
-pub(crate) const CONFIRMED_REPLACEMENTS: u32 = 9;
+pub const CONFIRMED_REPLACEMENTS: u32 = 9;
 /// From this format on, a sign-in changes only listed fields of a workload, moves no copy in
 /// production, and closes no incident about a vulnerability.
 pub(crate) const LISTED_RELEASES: u32 = 8;

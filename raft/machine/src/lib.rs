@@ -67,7 +67,7 @@ pub use coordinators::DeclaredLost;
 pub use due::RESEALING_TIME;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;
-pub use format::{FORMAT, MIN_FORMAT, RECORDED_CLEARINGS, SUSPECT_DATA};
+pub use format::{CONFIRMED_REPLACEMENTS, FORMAT, MIN_FORMAT, RECORDED_CLEARINGS, SUSPECT_DATA};
 pub use hosting_plan::{HostedCopy, HostingEffect, HostingPlan};
 pub use impact::{Impact, Moved, Quorum};
 pub use listing::Among;

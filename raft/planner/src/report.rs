@@ -104,7 +104,7 @@ pub enum Refused {
         /// Name of the cluster at that site.
         cluster: ClusterName,
     },
-    /// The workload's database may be closed to other sites, because a former member knows a secret.
+    /// The workload's database may be closed to other sites, because an excluded site knows a secret.
     ExposedSecret {
         /// Name of the secret.
         secret: SecretName,

@@ -34,12 +34,13 @@ impl Inventory {
             })
     }
 
-    /// Returns a secret of a workload that is known to a site that was excluded or has left.
+    /// Returns a secret of a workload that an excluded site may know.
     pub(crate) fn exposed_secret(&self, workload: &WorkloadName) -> Option<&SecretName> {
-        let is_former =
-            |site: &SiteName| self.sites.get(site).is_some_and(|site| !site.standing.is_member());
+        let is_excluded = |site: &SiteName| {
+            self.sites.get(site).is_some_and(|site| site.standing == Standing::Excluded)
+        };
         let mut secrets = self.secrets.get(workload).filter(|_| self.suspects_data)?.iter();
-        secrets.find(|(_, held)| held.value.exposed.iter().any(is_former)).map(|(name, _)| name)
+        secrets.find(|(_, held)| held.value.exposed.iter().any(is_excluded)).map(|(name, _)| name)
     }
 
     /// Returns the clusters of all sites that have the same top organisation as this one.

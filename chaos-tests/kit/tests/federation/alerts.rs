@@ -155,6 +155,7 @@ async fn exclusion(federation: &Federation, events: &Receiver<Message>) -> Resul
     let value = market.file("new-value", "changed")?;
     let values = format!("--from-file POSTGRES_USER={value} --from-file POSTGRES_PASSWORD={value}");
     market.run("owner", &format!("secret set zugang --workload melde-db --yes {values}"))?;
+    market.run("owner", "secret confirm-replaced zugang --workload melde-db --yes")?;
     until_event(events, "melde-db", Some("access-outdated")).map(drop)
 }
 

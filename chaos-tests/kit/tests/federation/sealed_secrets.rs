@@ -626,14 +626,14 @@ async fn exclusion_marks_known_secrets_for_rotation() {
 
     // The report shows all this with the responsible users, from the records alone. It also lists
     // open tasks.
-    let report = scene.reported("sealed the secret kfz.db").await;
+    let report = scene.reported("values of the secret kfz.db are new").await;
     for held in [
         "Exclusion of s3",
         "sold the keys",
         "Coordinator 1",
         "valid",
         "Fix the finding offen",
-        "o1/admin sealed",
+        "o1/admin confirmed",
     ] {
         assert!(report.to_lowercase().contains(&held.to_lowercase()), "{held}: {report}");
     }

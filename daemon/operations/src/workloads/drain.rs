@@ -513,7 +513,8 @@ impl<'a> Survey<'a> {
 
         if role == CopyRole::Active {
             for sibling in &self.siblings {
-                let way = self.relocation(&workload.name, sibling, agreed).await?;
+                let way =
+                    possible(self.relocation(&workload.name, sibling, agreed).await)?.flatten();
                 if way.is_some() {
                     return Ok(way);
                 }
@@ -542,18 +543,17 @@ impl<'a> Survey<'a> {
         }))
     }
 
-    /// Plans a move of the copy on this cluster to another one. Returns `None` if it does not fit
-    /// there, or if another copy would move instead.
+    /// Plans a move of the copy on this cluster to another one. Returns `None` if another copy would
+    /// move instead. Fails with the log's reason if the move is refused.
     async fn relocation(
         &self,
         name: &WorkloadName,
         to: &ClusterName,
         agreed: &Agreement,
     ) -> Result<Option<Way>, Failure> {
-        let dry = possible(
-            self.client.plan_move(name, Move::Relocate, Some(to)).await.map(|read| read.value),
-        )?;
-        let dry = dry.filter(|dry| dry.plan.placement.home.as_ref() == Some(&self.cluster.name));
+        let dry = self.client.plan_move(name, Move::Relocate, Some(to)).await?.value;
+        let dry =
+            Some(dry).filter(|dry| dry.plan.placement.home.as_ref() == Some(&self.cluster.name));
         Ok(dry.map(|dry| {
             let (workload, to, emergency) = (name.clone(), to.clone(), agreed.urgent(&dry));
             let command = Command::Relocate { workload, to: to.clone(), emergency };
@@ -614,7 +614,7 @@ fn destination(before: &Placement, after: &Placement) -> Option<ClusterName> {
 }
 
 /// Returns the plan, or `None` if the planner finds none.
-fn possible(answer: Result<DryRun, Failure>) -> Result<Option<DryRun>, Failure> {
+fn possible<T>(answer: Result<T, Failure>) -> Result<Option<T>, Failure> {
     match answer {
         Ok(dry) => Ok(Some(dry)),
         Err(failure) if failure.exit() == Exit::NotPlaceable => Ok(None),

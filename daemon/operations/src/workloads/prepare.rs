@@ -97,14 +97,6 @@ struct Part {
 }
 
 impl Part {
-    const fn origin(&self) -> Origin {
-        match (self.same, self.delegated) {
-            (true, _) => Origin::Same,
-            (false, true) => Origin::Generated,
-            (false, false) => Origin::Given,
-        }
-    }
-
     /// Returns true if this version of the workload already had these values. An interrupted `apply`
     /// may have sealed them later.
     fn is_unchanged_since(&self, version: u64) -> bool {
@@ -498,7 +490,7 @@ impl Ready {
         let Some(next) = self.bundle.as_ref().filter(|next| !next.is_stored) else { return Ok(()) };
         let to = next.recipients(client, &self.tried()).await?;
         let reminder = match &self.key {
-            Some(key) => replacement::reminder(client, key, next.name()).await?,
+            Some(key) => replacement::reminder(client, key).await?,
             None => None,
         };
 
@@ -653,7 +645,8 @@ impl Ready {
                 name: &part.name,
                 values: &part.values,
                 to,
-                origin: part.origin(),
+                // A chart may put a fixed password into a generated value.
+                origin: if part.same { Origin::Same } else { Origin::Given },
             };
             let put = secret::put(client, &to_seal, part.delegated, part.old.clone()).await?;
             if !part.delegated {

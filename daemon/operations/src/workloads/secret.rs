@@ -124,6 +124,7 @@ pub async fn put(
     };
     let accepted = client.write_if(Change { about: about.clone(), command, precondition }).await?;
 
-    let reminder = replacement::settle(client, to_seal, old.as_ref().map(|old| &old.1)).await?;
+    let reminder =
+        replacement::settle(client, to_seal, revision, old.as_ref().map(|old| &old.1)).await;
     Ok(Put { revision, ciphertext, about, accepted, reminder })
 }

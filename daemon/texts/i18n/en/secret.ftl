@@ -22,10 +22,11 @@ secret-to-rotate = { $count ->
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
-secret-unconfirmed = { $secret } still counts as known to { $sites }, because Verbund cannot compare sealed values. Once all its passwords and keys are new, run: { $command }
+secret-unconfirmed = { $sites } knew earlier values of { $secret }, and Verbund cannot compare sealed values. Once all its passwords and keys are new, run: { $command }
 secret-exposure-unread = The secret is sealed. Run "verbund get secrets --to-rotate" to see whether it still counts as known to an excluded member ({ $reason }).
 secret-replaced-means = You confirm that every password and key in { $secret } is new: { $keys }. Values that are not confidential, such as user names, may stay.
 secret-replaced-question = Have you replaced them all?
+secret-nothing-to-confirm = Only its recipients know { $secret }. There is nothing to confirm.
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):
 secret-question = { $count ->
@@ -85,7 +86,7 @@ help-secret-reseal_from-env-file = Same as for "secret set".
 help-secret-reseal_to = Site that can open the secret; can be repeated (default: all sites where the workload might run).
 help-secret-reseal_delegate = Same as for "secret set".
 help-secret-confirm-replaced = Confirm that all passwords and keys in a secret are new, so that it no longer counts as known to an excluded member
-help-secret-confirm-replaced_name = Name of the secret.
+help-secret-confirm-replaced_name = Name of the secret. "manifest-secrets" includes its parts, and "bundle" means the bundle of the workload.
 help-secret-confirm-replaced_workload = Name of the workload.
 
 ### Findings about sites.

@@ -259,13 +259,11 @@ fn large_database_fails_over_without_its_owner() {
         );
     }
     let said = scene.apply("anna", "Workload", "fach", &spec).expect(0).all();
-    let (next, sites) = bundle(&scene);
-    assert_eq!(sites, ["mitte", "nord"]);
+    assert_eq!(bundle(&scene).1, ["mitte", "nord"]);
 
-    scene.apply("anna", "Workload", "fach", &spec).expect(0);
-    let confirm = format!("secret confirm-replaced {next} --workload fach");
-    assert!(said.contains(&confirm), "{said}");
-    assert!(scene.run("anna", "describe exclusion").out.contains(&confirm));
+    let confirm = "secret confirm-replaced bundle --workload fach";
+    assert!(said.contains(confirm), "{said}");
+    assert!(scene.run("anna", "describe exclusion").out.contains(confirm));
     scene.run("anna", &format!("{confirm} --yes")).expect(0);
     assert!(!scene.run("anna", "get secrets --to-rotate").out.contains("bundle-"));
 }

@@ -241,7 +241,7 @@ fn confirm_on_the_page(scene: &Scene, page: &Page) {
 
     page.send("POST /workloads/melde-db/secrets/replaced", &form);
     assert!(is_listed(), "the box was not ticked");
-    page.post("/workloads/melde-db/secrets/replaced", &format!("{form}&replaced=on"));
+    page.post("/workloads/melde-db/secrets/replaced", &format!("{form}&replaced=yes"));
     assert!(!is_listed());
 }
 
@@ -256,6 +256,7 @@ fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
     exclude(scene, "org akdb");
     let items = open(scene, 2);
     assert!(items.iter().all(|item| item["owner"] != "akdb"), "{items:?}");
+    assert!(items.iter().any(|item| item["id"] == "task/directive-2-takeover"), "{items:?}");
     let orphan = items.iter().find(|item| item["id"] == "orphan/amt").unwrap();
     let hand_over = orphan["commands"][0].as_str().unwrap().replace("ORGANISATION", "dataport");
     let said = paste(scene, "one", &format!("{hand_over} -o json")).expect(8).json();
@@ -341,7 +342,7 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
 
 #[test]
 #[ignore = "system: make test-system"]
-fn one_changed_value_does_not_finish_the_secrets_of_the_manifests() {
+fn secrets_of_manifests_stay_listed_after_one_value_changes() {
     let scene = Scene::new();
     let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
     let apply = |mail: &str| {
@@ -359,8 +360,9 @@ fn one_changed_value_does_not_finish_the_secrets_of_the_manifests() {
     until_true("the checklist lacks the secret", is_open);
     has(&paste(&scene, "anna", confirm).expect(1), &["sued knows the present values"]);
 
-    has(&apply("second"), &["still counts as known to sued", confirm]);
+    has(&apply("second"), &["sued knew earlier values", confirm]);
     assert!(is_open(), "sued knows the password in db");
     has(&paste(&scene, "anna", confirm).expect(0), &["db, mail"]);
     assert!(!is_open());
+    has(&paste(&scene, "anna", confirm).expect(0), &["nothing to confirm"]);
 }

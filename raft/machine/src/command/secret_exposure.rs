@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use verbund_model::resource::{Bundle, Replacement, SealedSecret};
+use verbund_model::resource::{Bundle, Replacement, SealedSecret, Standing};
 use verbund_model::{Accepted, SecretName, SiteName, WorkloadName, phrase};
 
 use crate::command_context::{CommandContext, Decision, conflict};
@@ -79,7 +79,7 @@ impl State {
 }
 
 impl CommandContext<'_> {
-    /// Fails if an excluded member could read the present values.
+    /// Fails if a former member could read the present values.
     pub(crate) fn confirm_replacement(&mut self, replacement: &Replacement) -> Decision {
         self.living(&replacement.workload)?;
         let key = (replacement.workload.clone(), replacement.name.clone());
@@ -87,11 +87,15 @@ impl CommandContext<'_> {
         let (version, secret) = (found.version, found.value.clone());
 
         let exposed = self.state.present_readers(&secret);
-        let site = exposed.iter().find(|site| self.state.is_excluded_site(site));
-        let owner = Some(&secret.organisation);
-        let owner = owner.filter(|owner| self.state.is_excluded_organisation(owner));
-        if let Some(member) = site.map(SiteName::as_str).or(owner.map(|owner| owner.as_str())) {
-            return Err(conflict(phrase::values_are_known(label::<SealedSecret>(&key), member)));
+        let is_former = |standing: Standing| !standing.is_member();
+        let site = exposed
+            .iter()
+            .find(|site| self.state.site(site).is_some_and(|held| is_former(held.value.standing)));
+        let owner = self.state.organisation(&secret.organisation).map(|held| &held.value);
+        let owner =
+            owner.filter(|owner| is_former(owner.standing)).map(|owner| owner.name.as_str());
+        if let Some(member) = site.map(SiteName::as_str).or(owner) {
+            return Err(conflict(phrase::values_are_known(member, label::<SealedSecret>(&key))));
         }
 
         if exposed == secret.exposed {

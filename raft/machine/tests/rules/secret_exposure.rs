@@ -62,7 +62,7 @@ fn new_values_stay_listed_until_they_are_confirmed() {
 }
 
 #[test]
-fn format_8_takes_new_values_for_replaced() {
+fn new_values_end_the_exposure_at_format_8() {
     let mut scenario = with_secret(8, "db");
     exclude_b(&mut scenario);
     seal(&mut scenario, "db", &["nord"], false);

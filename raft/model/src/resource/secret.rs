@@ -78,7 +78,7 @@ impl SealedSecret {
     }
 }
 
-/// The owner's word that a secret has kept no confidential value of its earlier revisions. Needs
+/// The owner's confirmation that a secret has kept no confidential value of its earlier revisions. Needs
 /// log format 9.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

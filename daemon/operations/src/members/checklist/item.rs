@@ -105,7 +105,7 @@ pub enum What {
     },
 }
 
-/// Work at an excluded site that only a person can report as done.
+/// Work after an exclusion that only a person can report as done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duty {
     /// Save what an investigation needs from its machines.
@@ -114,12 +114,16 @@ pub enum Duty {
     Soundness,
     /// Replace the other keys and credentials that were on its machines.
     Credentials,
+    /// Check the secrets of workloads that were taken over. The log forgets their former owner with
+    /// their next revision.
+    Takeover,
     /// Switch its systems off, and destroy the data there.
     Data,
 }
 
 impl Duty {
-    pub const ALL: [Self; 4] = [Self::Evidence, Self::Soundness, Self::Credentials, Self::Data];
+    pub const ALL: [Self; 5] =
+        [Self::Evidence, Self::Soundness, Self::Credentials, Self::Takeover, Self::Data];
 
     /// Returns the name of its task.
     #[must_use]
@@ -128,6 +132,7 @@ impl Duty {
             Self::Evidence => "evidence",
             Self::Soundness => "soundness",
             Self::Credentials => "credentials",
+            Self::Takeover => "takeover",
             Self::Data => "data",
         };
         format!("directive-{}-{word}", excluded.number)
@@ -139,6 +144,7 @@ impl Duty {
             Self::Evidence => t!("checklist-evidence", who = listed(&excluded.sites)),
             Self::Soundness => t!("checklist-soundness", who = listed(&excluded.sites)),
             Self::Credentials => t!("checklist-credentials", who = listed(&excluded.sites)),
+            Self::Takeover => t!("checklist-takeover", who = listed(&excluded.organisations)),
             Self::Data => t!("checklist-data", who = listed(&excluded.sites)),
         }
     }
@@ -211,7 +217,7 @@ impl Item {
             }
             What::LaterKey { key, .. } => self.revocation(key),
             What::OrderKey => "verbund create order-key".to_owned(),
-            What::Secret { secret, source } => return secret.rotation(source, &excluded.sites),
+            What::Secret { secret, source } => return secret.rotation(source),
             What::Access { order, is_by_hand, secrets, .. } => {
                 let confirmations = secrets.iter().map(|name| replacement::command(order, name));
                 return [renewal(order, *is_by_hand)].into_iter().chain(confirmations).collect();

@@ -288,15 +288,17 @@ impl<'a> Scope<'a> {
 
         // Both investigations need what the destruction ends.
         let is_due = |duty: &Duty| match duty {
+            Duty::Takeover => !self.excluded.organisations.is_empty(),
+            _ if self.excluded.sites.is_empty() => false,
             Duty::Evidence => task(Duty::Data).is_none(),
             Duty::Soundness => task(Duty::Data).is_none() && has_data,
             Duty::Credentials => true,
             Duty::Data => is_done(Duty::Evidence) && (is_done(Duty::Soundness) || !has_data),
         };
-        let duties = Duty::ALL.into_iter().filter(|_| !self.excluded.sites.is_empty());
         // The site's operator is not the one to judge what came from there.
         let operator = |duty| self.operator().filter(|_| duty != Duty::Soundness).cloned();
-        let duties = duties
+        let duties = Duty::ALL
+            .into_iter()
             .filter(|duty| task(*duty).is_none() && is_due(duty))
             .map(|duty| of_coordinators(What::Duty { duty, operator: operator(duty) }));
 

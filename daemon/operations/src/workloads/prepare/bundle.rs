@@ -208,10 +208,6 @@ impl NextBundle {
         recipients::in_report(client, report, &Vec::from_iter(ignored.into_iter().flatten())).await
     }
 
-    pub(super) const fn name(&self) -> &SecretName {
-        &self.declared.name
-    }
-
     /// Seals the manifests of a workload with a new key, and uploads them. Until the workload is
     /// applied, that changes nothing.
     pub(super) async fn upload(

@@ -78,24 +78,18 @@ impl SecretOutline {
         })
     }
 
-    /// Returns the commands that replace the values which these sites know, and confirm that.
+    /// Returns the commands that replace its values, and confirm that.
     #[must_use]
-    pub fn rotation(&self, source: &Source, sites: &BTreeSet<SiteName>) -> Vec<String> {
-        let (replace, confirm) =
-            (self.replacement(source), replacement::command(&self.workload, &self.name));
-
-        // `apply` gives these a new name, which the confirmation needs.
-        if *source == Source::Bundle || SealedSecret::is_part(&self.name) {
-            let is_changed = !sites.is_disjoint(&(&self.exposed - &self.recipients));
-            return vec![if is_changed { confirm } else { replace }];
-        }
-        let is_given = match source {
-            Source::Given | Source::Manifests => true,
+    pub fn rotation(&self, source: &Source) -> Vec<String> {
+        let is_confirmed_by_owner = match source {
+            Source::Given | Source::Manifests | Source::Bundle | Source::Generated => true,
             Source::Authority => !self.delegated,
             Source::Copy(id) => Data::is_owners_secret(id),
-            Source::Bundle | Source::Generated | Source::Unused => false,
+            Source::Unused => false,
         };
-        [replace].into_iter().chain(is_given.then_some(confirm)).collect()
+        let confirmation =
+            is_confirmed_by_owner.then(|| replacement::command(&self.workload, &self.name));
+        [self.replacement(source)].into_iter().chain(confirmation).collect()
     }
 
     /// Returns the command that replaces its values. For a copy, it only shows the progress.

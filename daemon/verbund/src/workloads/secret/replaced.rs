@@ -1,11 +1,11 @@
-//! `verbund secret confirm-replaced`: the owner's word that a secret has kept no confidential value.
+//! `verbund secret confirm-replaced`: confirms that a secret has kept no confidential value.
 
 use clap::Args;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::{SecretName, WorkloadName};
-use verbund_operations::workloads::secret::{existing, replacement};
+use verbund_operations::workloads::secret::replacement;
 use verbund_texts::t;
 
 use crate::app::App;
@@ -23,11 +23,18 @@ pub struct ConfirmReplaced {
 
 pub async fn confirm(app: &App, client: &Client, args: ConfirmReplaced) -> Result<Exit, Failure> {
     let ConfirmReplaced { name, workload, confirm } = args;
-    let (version, secret) = existing(client, &workload, &name).await?;
-    say(&replacement::statement(&secret));
+    let secrets = replacement::open(client, &workload, &name).await?;
+    if secrets.is_empty() {
+        say(&t!("secret-nothing-to-confirm", secret = format!("{workload}.{name}")));
+        return Ok(Exit::Ok);
+    }
+    secrets.iter().for_each(|(_, secret)| say(&replacement::statement(secret)));
     app.confirm(&t!("secret-replaced-question"), confirm.yes)?;
 
-    let change = replacement::confirm(workload, name, version);
-    let about = change.about.clone();
-    app.tell(&about, &client.write_if(change).await?, None)
+    for (version, secret) in secrets {
+        let change = replacement::confirm(secret.workload, secret.name, version);
+        let about = change.about.clone();
+        app.tell(&about, &client.write_if(change).await?, None)?;
+    }
+    Ok(Exit::Ok)
 }
