@@ -83,7 +83,13 @@ pub fn hint(item: &Item, excluded: &Excluded) -> String {
         What::Key { user, .. } => t!("checklist-key-other", user = user.as_str()),
         What::LaterKey { user, .. } => t!("checklist-later-key-hint", user = user.as_str()),
         What::OrderKey => t!("checklist-order-key-hint"),
-        What::Secret { secret, source } => replacement(secret, source),
+        What::Secret { secret, source } => {
+            let is_resealed = source.needs_confirmation(secret)
+                && secret.recipients.is_disjoint(&excluded.sites)
+                && !secret.exposed.is_disjoint(&excluded.sites);
+            let resealed = is_resealed.then(|| t!("checklist-secret-resealed"));
+            Vec::from_iter([replacement(secret, source)].into_iter().chain(resealed)).join(" ")
+        }
         What::Access { is_by_hand: true, .. } => t!("checklist-access-by-hand"),
         What::Access { is_known: true, .. } => t!("checklist-access-known"),
         What::Access { order, .. } => t!("checklist-access-outdated", order = order.as_str()),

@@ -652,6 +652,10 @@ impl Ready {
             if !part.delegated {
                 Note::write(client, &self.workload.name, &part.name, &put, &part.values)?;
             }
+            if part.old.is_some() && !part.same {
+                let secret = format!("{}.{}", self.workload.name, part.name);
+                tell(&t!("among-new-revision", secret = secret, revision = put.revision));
+            }
             put.reminder.iter().for_each(|text| tell(text));
 
             if self.is_authority(&part.name) && !part.same {

@@ -57,6 +57,7 @@ checklist-later-key-hint = Er wurde eingetragen, als ein kopierter Schlüssel no
 checklist-order-key = Den Schlüssel für Bestellungen ersetzen
 checklist-order-key-hint = Ein gesperrter Schlüssel kann ihn noch öffnen, und damit alle Zugangsdaten. Ein Administrator, der ihn besitzt, ersetzt ihn.
 checklist-secret = Das Geheimnis { $secret } ersetzen
+checklist-secret-resealed = Es wurde ohne den ausgeschlossenen Standort neu versiegelt. Sind alle Passwörter und Schlüssel darin neu, fehlt nur die Bestätigung.
 checklist-secret-given = Schreiben Sie neue Werte in die Dateien, die der erste Befehl nennt, und sperren Sie die alten Werte dort, wo sie gelten. Bestätigen Sie dann, dass alle neu sind.
 checklist-secret-manifests = Tragen Sie neue Werte in die Secrets der Manifeste ein, wenden Sie das Dokument an, und sperren Sie die alten Werte dort, wo sie gelten. Bestätigen Sie dann, dass alle neu sind.
 checklist-secret-generated = Der erste Befehl ersetzt alle Werte, die das Chart erzeugt. Prüfen Sie vorher, welche davon eine Datenbank erwartet und welche Daten verschlüsseln, und ändern Sie Passwörter, die das Chart in sie übernimmt.

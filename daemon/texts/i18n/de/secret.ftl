@@ -17,8 +17,8 @@ secret-excluded = ausgeschlossen
 secret-other-key = nein: der Standort hat einen neuen Versiegelungsschlüssel
 secret-none-to-rotate = Kein Geheimnis ist einem ausgeschlossenen Standort oder einer ausgeschlossenen Organisation bekannt.
 secret-to-rotate = { $count ->
-    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Geben Sie ihm neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt die Befehle.
-   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Geben Sie ihnen neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt für jedes die Befehle.
+    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt die Befehle.
+   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt für jedes die Befehle.
 }
 secret-owner-excluded = Eigentümer ausgeschlossen
 secret-former-owner = früherer Eigentümer
@@ -26,6 +26,7 @@ secret-unconfirmed = Frühere Werte von { $secret } sind bei { $sites } bekannt,
 secret-exposure-unread = Das Geheimnis ist versiegelt. Ob es weiter als einem ausgeschlossenen Mitglied bekannt gilt, zeigt „verbund get secrets --to-rotate“ ({ $reason }).
 secret-replaced-means = Sie bestätigen, dass jedes Passwort und jeder Schlüssel in { $secret } neu ist: { $keys }. Werte, die nicht vertraulich sind, etwa Benutzernamen, dürfen bleiben.
 secret-replaced-question = Haben Sie alle ersetzt?
+secret-confirmed = Bestätigt: Standorte, die nur frühere Werte öffnen konnten, kennen { $secret } nicht mehr.
 secret-nothing-to-confirm = Nur seine Empfänger kennen { $secret }. Es gibt nichts zu bestätigen.
 secret-orphaned = Die Organisation, der diese Fachverfahren gehören, ist kein Mitglied mehr, und niemand sonst kann ihre Geheimnisse ändern: { $workloads }. Koordinatoren können ein Fachverfahren einer anderen Organisation übergeben, die dann seine Geheimnisse ersetzt (verbund update workload NAME --org ORGANISATION). Sie können es auch mit seinen Geheimnissen löschen (verbund delete workload NAME)
 secret-recipients = Nur diese Standorte können das Geheimnis öffnen. Ihre Versiegelungsschlüssel mit denen vergleichen, die die Standorte nennen („verbund describe site STANDORT“):
@@ -105,6 +106,7 @@ help-create-finding_to = Weiterer Standort, der die Einzelheiten öffnen kann; m
 ### Geheimnisse unter den Manifesten
 
 among-sealed = { $workload }: Die Secrets { $secrets } werden versiegelt. Nur Standorte, die das Fachverfahren betreiben dürfen, können sie lesen.
+among-new-revision = Das Geheimnis { $secret } hat jetzt die Werte aus diesen Dateien (Revision { $revision }).
 among-plain = { $workload }: Jedes Mitglied des Verbunds kann die Secrets { $secrets } lesen. Versiegelt werden sie ohne --plain-secrets.
 among-large = { $workload }: die Secrets in seinen Manifesten haben { $found } KiB; erlaubt sind zusammen { $most } KiB. Was nicht geheim ist, gehört in ConfigMaps
 among-nowhere = { $workload } passt noch an keinen Standort, darum sind seine Secrets für keinen Standort versiegelt. Noch einmal anwenden, sobald es an einen passt.
@@ -134,6 +136,7 @@ page-secret-name-hint = Ein neuer Name legt ein Geheimnis an. Ein vorhandenes be
 page-secret-values = Werte
 page-secret-values-hint = Eine Zeile je Wert: SCHLÜSSEL=WERT. Die Werte werden auf diesem Rechner versiegelt und nie wieder gezeigt.
 page-seal = Versiegeln
+page-secret-exposed = { $secret } kann bei { $sites } bekannt sein. Ersetzen Sie seine Passwörter und Schlüssel, und bestätigen Sie das dann hier.
 page-replaced = Neue Werte bestätigen
 page-confirm-replaced = { $secret } bestätigen
 page-not-replaced = Sie haben nicht bestätigt, dass die Werte neu sind.

@@ -57,6 +57,7 @@ checklist-later-key-hint = It was registered while a copied key could still add 
 checklist-order-key = Replace the key for orders
 checklist-order-key-hint = A revoked key can still open it, and with it all access data. An administrator who holds it replaces it.
 checklist-secret = Replace the secret { $secret }
+checklist-secret-resealed = It was sealed again without the excluded site. If all its passwords and keys are new, only the confirmation is left.
 checklist-secret-given = Write new values into the files that the first command names, and disable the old values where they are used. Then confirm that all are new.
 checklist-secret-manifests = Put new values into the Secrets among the manifests, apply the workload's document, and disable the old values where they are used. Then confirm that all are new.
 checklist-secret-generated = The first command replaces all values that the chart generates. Check before it which of them a database expects, or which encrypt data, and change passwords that the chart copies into them.

@@ -17,8 +17,8 @@ secret-excluded = excluded
 secret-other-key = no: the site has a new sealing key
 secret-none-to-rotate = No secret is known to an excluded site or organisation.
 secret-to-rotate = { $count ->
-    [one] An excluded site knows one secret. Give it new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands.
-   *[other] Excluded sites know { $count } secrets. Give them new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands for each.
+    [one] An excluded site knows one secret. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands.
+   *[other] Excluded sites know { $count } secrets. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands for each.
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
@@ -26,6 +26,7 @@ secret-unconfirmed = { $sites } knew earlier values of { $secret }, and Verbund 
 secret-exposure-unread = The secret is sealed. Run "verbund get secrets --to-rotate" to see whether it still counts as known to an excluded member ({ $reason }).
 secret-replaced-means = You confirm that every password and key in { $secret } is new: { $keys }. Values that are not confidential, such as user names, may stay.
 secret-replaced-question = Have you replaced them all?
+secret-confirmed = Confirmed: sites that could open only earlier values no longer know { $secret }.
 secret-nothing-to-confirm = Only its recipients know { $secret }. There is nothing to confirm.
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):
@@ -105,6 +106,7 @@ help-create-finding_to = Another site that can open the details; can be repeated
 ### Secrets among manifests
 
 among-sealed = { $workload }: the Secrets { $secrets } are sealed. Only sites that may run the workload can read them.
+among-new-revision = The secret { $secret } now has the values from these files (revision { $revision }).
 among-plain = { $workload }: every member of the federation can read the Secrets { $secrets }. To have them sealed, leave out --plain-secrets.
 among-large = { $workload }: the Secrets in its manifests have { $found } KiB; the limit for all together is { $most } KiB. Put what is not secret into ConfigMaps
 among-nowhere = { $workload } fits no site yet, so its Secrets are not sealed for any site. Apply it again once it fits one.
@@ -134,6 +136,7 @@ page-secret-name-hint = A new name creates a secret. An existing secret gets the
 page-secret-values = Values
 page-secret-values-hint = One line for each value: KEY=VALUE. The values are sealed on this machine, and are never shown again.
 page-seal = Seal
+page-secret-exposed = { $sites } may know { $secret }. Replace its passwords and keys, and then confirm that here.
 page-replaced = Confirm new values
 page-confirm-replaced = Confirm { $secret }
 page-not-replaced = You have not confirmed that the values are new.

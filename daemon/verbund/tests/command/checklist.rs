@@ -343,16 +343,27 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
 #[test]
 #[ignore = "system: make test-system"]
 fn secrets_of_manifests_stay_listed_after_one_value_changes() {
+    change_one_of_two_secrets("");
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn parts_of_manifests_are_confirmed_together() {
+    change_one_of_two_secrets(&"x".repeat(60_000));
+}
+
+/// `padding` lengthens each password.
+fn change_one_of_two_secrets(padding: &str) {
     let scene = Scene::new();
     let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
     let apply = |mail: &str| {
         let mut spec = workload(&[]);
-        let secret = |name: &str, password: &str| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": { "password": password } });
+        let secret = |name: &str, password: &str| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": { "password": format!("{password}{padding}") } });
         spec["mode"] = kfz()["mode"].clone();
         spec["manifests"] = json!([secret("db", "first"), secret("mail", mail)]);
         scene.apply("anna", "Workload", "kfz", &spec).expect(0)
     };
-    let is_open = || open(&scene, 1).iter().any(|item| item["id"] == "secret/kfz.manifest-secrets");
+    let is_open = || kinds(&open(&scene, 1)).contains("secret");
     let confirm = "verbund secret confirm-replaced manifest-secrets --workload kfz";
 
     apply("first");
@@ -362,7 +373,8 @@ fn secrets_of_manifests_stay_listed_after_one_value_changes() {
 
     has(&apply("second"), &["sued knew earlier values", confirm]);
     assert!(is_open(), "sued knows the password in db");
-    has(&paste(&scene, "anna", confirm).expect(0), &["db, mail"]);
+    has(&scene.run("anna", "describe exclusion"), &["only the confirmation is left"]);
+    has(&paste(&scene, "anna", confirm).expect(0), &["db", "mail", "Confirmed"]);
     assert!(!is_open());
     has(&paste(&scene, "anna", confirm).expect(0), &["nothing to confirm"]);
 }

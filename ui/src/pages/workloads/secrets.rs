@@ -84,6 +84,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     sections.extend((!forms.is_empty()).then(|| section("replaced", t!("page-replaced"), forms)));
 
     let mut lead = Vec::new();
+    lead.extend(all.iter().filter_map(|secret| exposure(&former, secret)));
     lead.extend(explain_copies(all.iter().map(AsRef::as_ref)).map(Block::Text));
     if let Some(described) = ui.live.one_typed::<Workload>(Kind::Workload, name) {
         let unused = all
@@ -100,6 +101,12 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
         }));
     }
     Ok(Page { title: t!("page-secrets-of", workload = name), lead, sections, ..Page::default() })
+}
+
+fn exposure(former: &Former, secret: &SealedSecret) -> Option<Block> {
+    let sites = Some(former.knowing(secret)).filter(|sites| !sites.is_empty())?;
+    let title = t!("page-secret-exposed", secret = secret.name.as_str(), sites = listed(sites));
+    Some(Block::Alert { tone: Tone::Warning, title, lines: Vec::new() })
 }
 
 /// Returns the form for a secret that a former member may know, but can no longer open.

@@ -16,6 +16,7 @@ use verbund_texts::{millis_of, t};
 
 use super::note::Note;
 use super::{FIXED, Part, existing};
+use crate::members::former::Former;
 use crate::workloads::secret;
 
 /// Milliseconds after which a command no longer submits the document for its parts.
@@ -47,6 +48,12 @@ pub(super) async fn parts(
         let old: SealedSecret = from_resource(&resource)?;
         let note = Note::read(client, &old).filter(|_| SealedSecret::is_part(&name));
         known.extend(note.map(|note| (note, (resource.metadata.resource_version, old))));
+    }
+
+    // The owner confirms all parts together, so those that a former member knows change together.
+    if all.iter().any(|values| !known.iter().any(|(note, _)| note.is_of(values))) {
+        let former = Former::read(client).await?;
+        known.retain(|(_, (_, old))| former.knowing(old).is_empty());
     }
 
     let (mut parts, mut changed) = (Vec::new(), Vec::new());

@@ -81,14 +81,9 @@ impl SecretOutline {
     /// Returns the commands that replace its values, and confirm that.
     #[must_use]
     pub fn rotation(&self, source: &Source) -> Vec<String> {
-        let is_confirmed_by_owner = match source {
-            Source::Given | Source::Manifests | Source::Bundle | Source::Generated => true,
-            Source::Authority => !self.delegated,
-            Source::Copy(id) => Data::is_owners_secret(id),
-            Source::Unused => false,
-        };
-        let confirmation =
-            is_confirmed_by_owner.then(|| replacement::command(&self.workload, &self.name));
+        let confirmation = source
+            .needs_confirmation(self)
+            .then(|| replacement::command(&self.workload, &self.name));
         [self.replacement(source)].into_iter().chain(confirmation).collect()
     }
 
@@ -149,6 +144,19 @@ pub enum Source {
     Copy(String),
     /// The workload does not name the secret.
     Unused,
+}
+
+impl Source {
+    /// Returns true if the owner must confirm the values that replace exposed ones.
+    #[must_use]
+    pub fn needs_confirmation(&self, secret: &SecretOutline) -> bool {
+        match self {
+            Self::Given | Self::Manifests | Self::Bundle | Self::Generated => true,
+            Self::Authority => !secret.delegated,
+            Self::Copy(id) => Data::is_owners_secret(id),
+            Self::Unused => false,
+        }
+    }
 }
 
 /// The fields of a workload that decide which secrets and copies it needs.

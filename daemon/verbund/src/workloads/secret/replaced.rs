@@ -1,6 +1,7 @@
 //! `verbund secret confirm-replaced`: confirms that a secret has kept no confidential value.
 
 use clap::Args;
+use serde_json::json;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
@@ -26,15 +27,19 @@ pub async fn confirm(app: &App, client: &Client, args: ConfirmReplaced) -> Resul
     let secrets = replacement::open(client, &workload, &name).await?;
     if secrets.is_empty() {
         say(&t!("secret-nothing-to-confirm", secret = format!("{workload}.{name}")));
-        return Ok(Exit::Ok);
+    } else {
+        secrets.iter().for_each(|(_, secret)| say(&replacement::statement(secret)));
+        app.confirm(&t!("secret-replaced-question"), confirm.yes)?;
     }
-    secrets.iter().for_each(|(_, secret)| say(&replacement::statement(secret)));
-    app.confirm(&t!("secret-replaced-question"), confirm.yes)?;
 
+    let mut confirmed = Vec::new();
     for (version, secret) in secrets {
-        let change = replacement::confirm(secret.workload, secret.name, version);
-        let about = change.about.clone();
-        app.tell(&about, &client.write_if(change).await?, None)?;
+        confirmed.push(format!("{workload}.{}", secret.name));
+        client.write_if(replacement::confirm(secret.workload, secret.name, version)).await?;
     }
+
+    let line = |secret: &String| t!("secret-confirmed", secret = secret.as_str()) + "\n";
+    app.output
+        .value(&json!({ "confirmed": confirmed }), || confirmed.iter().map(line).collect())?;
     Ok(Exit::Ok)
 }
