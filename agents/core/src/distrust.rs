@@ -25,6 +25,8 @@ pub struct Distrust {
     pub changed: BTreeSet<SecretName>,
     /// True if the log waits for the time at which this standby stopped copying.
     pub awaits_cut_off: bool,
+    /// True if the log has this primary's report that its database is closed to other sites.
+    pub is_database_closed: bool,
 }
 
 impl Distrust {
@@ -36,8 +38,7 @@ impl Distrust {
     /// Returns true if an excluded site knows the key with which senders offer files.
     #[must_use]
     pub fn exposes_files(&self) -> bool {
-        !self.exposed.is_empty()
-            && Data::sealed_name(Data::FILES_KEY).is_some_and(|name| self.exposed.contains(&name))
+        has_copy_of(&self.exposed, Data::FILES_KEY)
     }
 
     /// Returns true if one of the two copies that exchange data is at a distrusted site.
@@ -45,4 +46,9 @@ impl Distrust {
     pub const fn separates_copies(&self) -> bool {
         self.source.is_some() || self.has_excluded_standby
     }
+}
+
+/// Returns true if one of these sealed secrets is the copy of a Secret.
+pub(crate) fn has_copy_of(sealed: &BTreeSet<SecretName>, secret: &str) -> bool {
+    !sealed.is_empty() && Data::sealed_name(secret).is_some_and(|name| sealed.contains(&name))
 }

@@ -27,7 +27,9 @@ use verbund_model::resource::{DatabaseReport, Postgres, ReplicaState, Replicatio
 
 pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
-pub use self::exposure::{Exposure, connected_standby, credentials, exposure, trusted_standby};
+pub use self::exposure::{
+    CLOSED_PORT, Exposure, connected_standby, credentials, exposure, is_closed, trusted_standby,
+};
 pub(crate) use self::exposure::{awaited_credentials, has_replaced};
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};

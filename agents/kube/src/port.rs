@@ -6,7 +6,7 @@ use kube::api::{Patch, PatchParams};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use verbund_agent_core::names;
-use verbund_agent_core::postgres::{Exposure, PORT, service_name};
+use verbund_agent_core::postgres::{CLOSED_PORT, Exposure, PORT, is_closed, service_name};
 use verbund_model::resource::{Millis, Postgres};
 use verbund_model::{ClusterName, WorkloadName};
 
@@ -14,10 +14,6 @@ use crate::api::{As, Server, built};
 use crate::credentials::{Credentials, Exposed};
 use crate::error::KubeError;
 use crate::events;
-
-/// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
-/// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
-const CLOSED_PORT: &str = "verbund-closed";
 
 /// The content of [`names::CLOSED`]. It outlasts the agent.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -57,8 +53,9 @@ impl<'a> Port<'a> {
     /// Returns true if the port is open, and was closed once for each excluded cluster. A cluster
     /// still has its sessions if the owner has replaced the secrets while no agent ran.
     pub fn is_safe(&self, exposure: &Exposure) -> bool {
-        let is_open = self.ports().all(|port| port["targetPort"] != CLOSED_PORT);
-        is_open && self.record.since.is_none() && exposure.clusters.is_subset(&self.record.clusters)
+        !is_closed(&self.service)
+            && self.record.since.is_none()
+            && exposure.clusters.is_subset(&self.record.clusters)
     }
 
     /// Returns since when the port is closed.
@@ -114,13 +111,10 @@ impl<'a> Port<'a> {
         Ok(())
     }
 
-    fn ports(&self) -> impl Iterator<Item = &Value> {
-        self.service["spec"]["ports"].as_array().into_iter().flatten()
-    }
-
     /// Returns a patch for each port whose target is one of `from`.
     fn redirected(&self, from: &[Value], to: &Value) -> Vec<Value> {
-        let ports = self.ports().filter(|port| from.contains(&port["targetPort"]));
+        let ports = self.service["spec"]["ports"].as_array().into_iter().flatten();
+        let ports = ports.filter(|port| from.contains(&port["targetPort"]));
         ports.map(|port| json!({ "port": port["port"], "targetPort": to })).collect()
     }
 

@@ -7,8 +7,8 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Observer, Sample, Seen, is_down, is_full, is_hopeless, needs_frequent_samples,
-    waits_for_operator, wanted_major,
+    DatabaseReading, Observer, Sample, Seen, is_closed, is_down, is_full, is_hopeless,
+    needs_frequent_samples, waits_for_operator, wanted_major,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
@@ -86,7 +86,7 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                 let Some(watched) = all.get_mut(&copy.workload) else { continue };
                 let (here, now) = (&shared.config.cluster, shared.clock.tick());
                 (watched.is_running, watched.took) = (false, now.saturating_sub(watched.sampled));
-                let (mut seen, address) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
+                let (mut seen, port) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
                 seen.needs_restart = watched.observer.needs_restart(&seen, now);
                 seen.is_demotion_late = watched.observer.is_demotion_late(&copy, now);
                 if let Some(error) = &seen.trouble
@@ -97,7 +97,9 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                         "cannot read the state of a database; the federation does not learn whether its standby follows");
                 }
                 let reports = watched.observer.see(&copy, here, &seen, now);
-                for report in reports.into_iter().chain(new_address(&copy, here, address)) {
+                let format = shared.desired().map_or(0, |desired| desired.format);
+                let of_port = port.into_iter().flat_map(|port| port.news(&copy, here, format));
+                for report in reports.into_iter().chain(of_port) {
                     outbox.database(&copy.workload, report);
                 }
                 shared.see_database(&copy, seen);
@@ -144,14 +146,14 @@ fn due(
     due.into_iter().take(room).map(start).collect()
 }
 
-/// Reads the state of a database, and the address at which other sites reach it. `major` is the
-/// version that it should have.
+/// Reads the state of a database, and of its port for other sites. `major` is the version that it
+/// should have.
 async fn look<D: Driver>(
     driver: &D,
     copy: &DesiredCopy,
     timeout: Duration,
     major: Option<u32>,
-) -> Result<(Seen, Option<Address>), String> {
+) -> Result<(Seen, Option<Port>), String> {
     // No decision about a copy that stops depends on a sample.
     let wanted = copy.database.as_ref().filter(|_| copy.role != DesiredRole::Stopping);
     let Some(DesiredDatabase { data, .. }) = wanted else { return Ok(Default::default()) };
@@ -191,7 +193,8 @@ async fn look<D: Driver>(
     if copy.role == DesiredRole::Standby && may_be_stuck {
         seen.hopeless = cannot_catch_up(driver, workload, &reading).await;
     }
-    Ok((seen, reading.address()))
+    let port = |service| Port { address: reading.address(), is_closed: is_closed(service) };
+    Ok((seen, reading.service.as_ref().map(port)))
 }
 
 /// Returns true if the database of a standby should run again. Its operator backs off for up to 16
@@ -223,14 +226,27 @@ async fn cannot_catch_up<D: Driver>(
     driver.logs(&query).await.is_ok_and(|lines| lines.iter().any(|line| is_hopeless(&line.text)))
 }
 
-/// Returns a report if the log has another address.
-fn new_address(
-    copy: &DesiredCopy,
-    here: &ClusterName,
+/// The port at which other sites reach a database.
+struct Port {
     address: Option<Address>,
-) -> Option<DatabaseReport> {
-    let log = copy.database.as_ref()?.replication.as_ref()?;
-    address
-        .filter(|address| log.address(here) != Some(address))
-        .map(|address| DatabaseReport::Reachable { address })
+    is_closed: bool,
+}
+
+impl Port {
+    /// Returns the reports that the log lacks.
+    fn news(self, copy: &DesiredCopy, here: &ClusterName, format: u32) -> Vec<DatabaseReport> {
+        let log = copy.database.as_ref().and_then(|database| database.replication.as_ref());
+        let Some(log) = log else { return Vec::new() };
+
+        let address = self.address.filter(|address| log.address(here) != Some(address));
+        let is_news = format >= DatabaseReport::PORT_FROM
+            && log.primary == *here
+            && self.is_closed != copy.distrust.is_database_closed;
+        let port = is_news.then_some(DatabaseReport::Port { closed: self.is_closed });
+        address
+            .map(|address| DatabaseReport::Reachable { address })
+            .into_iter()
+            .chain(port)
+            .collect()
+    }
 }

@@ -163,7 +163,7 @@ impl Conditions {
     /// Must be called after all sites and organisations were added.
     pub fn add_secret(&mut self, secret: &SealedSecret) {
         let site = secret.exposed.iter().find(|site| self.excluded_sites.contains_key(*site));
-        if site.is_some() || self.excluded_organisations.contains(&secret.organisation) {
+        if site.is_some() || secret.owners().any(|one| self.excluded_organisations.contains(one)) {
             self.exposed.entry(secret.workload.clone()).or_insert_with(|| site.cloned());
         }
     }

@@ -114,7 +114,6 @@ fn extent(duty: Duty) -> String {
         Duty::Evidence => t!("checklist-evidence-hint"),
         Duty::Soundness => t!("checklist-soundness-hint"),
         Duty::Credentials => t!("checklist-credentials-hint"),
-        Duty::Takeover => t!("checklist-takeover-hint"),
         Duty::Data => t!("checklist-data-hint"),
     }
 }

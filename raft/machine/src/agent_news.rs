@@ -31,6 +31,7 @@ impl State {
             || now.database_checks.differs(&before.database_checks, is_known)
             || now.data_copies.differs(&before.data_copies, is_known)
             || now.cut_offs.differs(&before.cut_offs, is_known)
+            || now.closed_databases.differs(&before.closed_databases, is_known)
             || now.last_owners.differs(&before.last_owners, is_known)
             || now.last_epochs.differs(&before.last_epochs, is_known)
             || now.all_stored_data.differs(&before.all_stored_data, |(_, at)| at == cluster)

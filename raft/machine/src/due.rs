@@ -156,6 +156,9 @@ impl State {
                 .map(|w| w.value.name.clone()),
         );
 
+        let closed = before.closed_databases.iter().map(|(name, _)| name);
+        found.extend(closed.filter(|name| !now.closed_databases.contains(name)).cloned());
+
         for (old, new) in now.evidence.differences(&before.evidence) {
             for evidence in [old, new].into_iter().flatten() {
                 self.copies_under(&evidence.value.subject, &mut found);

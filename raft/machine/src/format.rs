@@ -31,7 +31,7 @@ use crate::state::State;
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 /// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo`; files and Secrets are copied to the standby; nodes write evidence about rules and report vulnerabilities, clusters and sites have exceptions, and the policy `minimum` counts; portals write sign-ins; orders have a history and sealed messages, bind to the offer that was shown, and keep their minimum term; a refused change is rolled back; workloads have `hold`; changes cover releases; a new session ends the oldest |
 /// | 8 | agents report stored data, and only changes of their observations; a workload with local claims does not move by itself, and a deleted one keeps its secrets and returns to its kept data; a sign-in changes only listed fields of a workload, and closes no incidents about vulnerabilities; only the customer releases a consent; rolling back an order does not move a workload with volumes; directives set the time, replace expired roots and waive the wait for sites; a new anchor does not wait for lost sites; workloads have higher limits and `data.configMaps`, and kinds may have any name that Kubernetes allows; outages are recorded; workloads have `data.snapshots`, and the last pass of a move has at least two minutes; manifests can be in bundles, and a site seals secrets for its own new key; the policy `federation` restricts reads, and sets budgets and retention; a host name in manifests belongs to one organisation, and a namespace gets only allowed keys; a site has a hosting |
-/// | 9 | data from an excluded or suspended site starts nowhere else without its owner, and a new standby of a workload with `data` avoids the organisation of the active site; orders to delete data are in the log, and reports name the volumes that outlive it; a secret stays exposed until its owner confirms the replacement, and keeps a database from moving meanwhile |
+/// | 9 | data from an excluded or suspended site starts nowhere else without its owner, and a new standby of a workload with `data` avoids the organisation of the active site; orders to delete data are in the log, and reports name the volumes that outlive it; a secret stays exposed until its owner confirms the replacement; agents report closed databases, which do not move |
 pub const FORMAT: u32 = 9;
 /// The format of the previous release. Only apply knows the rules of earlier formats, so below this
 /// one a node accepts only what coordinators need to switch it on.
@@ -156,6 +156,9 @@ pub fn format_of(command: &Command) -> u32 {
             if copies.iter().any(|one| one.lease_loss.is_some()) =>
         {
             OUTAGES
+        }
+        Command::ReportDatabase { report: DatabaseReport::Port { .. }, .. } => {
+            DatabaseReport::PORT_FROM
         }
         Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
         Command::Propose { action: Action::AppointAdministrator { .. } }

@@ -9,8 +9,8 @@ use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::command::stall::Stall;
 use crate::command::{
-    AwayPeriod, BeforeChange, CutOff, EarlierReaders, LastPlaces, Part, QuietUntil,
-    RecordedClearing, Upload,
+    AwayPeriod, BeforeChange, ClosedDatabase, CutOff, DeletedSecrets, EarlierReaders, LastPlaces,
+    Part, QuietUntil, RecordedClearing, Upload,
 };
 use crate::coordinators::{Loss, Proof};
 use crate::index::Index;
@@ -204,6 +204,8 @@ verbund_model::kinds!(tables! {
     cut_offs: CutOff,
     clearings: RecordedClearing,
     earlier_readers: EarlierReaders,
+    deleted_secrets: DeletedSecrets,
+    closed_databases: ClosedDatabase,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {
@@ -235,6 +237,9 @@ impl Tables {
         }
         for (workload, places) in self.last_places.iter() {
             index.put_last_places(workload, places);
+        }
+        for (workload, _) in self.closed_databases.iter() {
+            index.inventory.set_database_closed(workload, true);
         }
         for ((organisation, ..), part) in self.parts.iter() {
             index.usages.count_bytes(organisation, part.bytes(), true);

@@ -191,7 +191,7 @@ macro_rules! kinds {
                 "secrets", "secret", 30;
                 secrets, secret: ($crate::WorkloadName, $crate::SecretName) =
                     |secret| (secret.workload.clone(), secret.name.clone());
-                status ["exposed", "valuesSince"] times [] lifted "sealed"
+                status ["exposed", "earlierOwners", "valuesSince"] times [] lifted "sealed"
             }
             /// A version of the crypto profile, named by its number. Version 1 is built in and not
             /// listed.

@@ -55,6 +55,7 @@ pub struct Inventory {
     pub(crate) placements: OrdMap<WorkloadName, Arc<Placement>>,
     replications: OrdMap<WorkloadName, Arc<Replication>>,
     lags: OrdMap<WorkloadName, Lag>,
+    pub(crate) closed_databases: OrdSet<WorkloadName>,
     data_copies: OrdMap<WorkloadName, Arc<DataCopy>>,
     /// The clusters that report data of each workload.
     stored: OrdMap<WorkloadName, OrdSet<ClusterName>>,

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_model::resource::{Cause, CopyRole, Millis, Placement};
-use verbund_model::{ClusterName, SecretName, SiteName, TicketName, WorkloadName};
+use verbund_model::{ClusterName, SiteName, TicketName, WorkloadName};
 
 use crate::reason::Reason;
 use crate::rule::Rule;
@@ -104,11 +104,8 @@ pub enum Refused {
         /// Name of the cluster at that site.
         cluster: ClusterName,
     },
-    /// The workload's database may be closed to other sites, because an excluded site knows a secret.
-    ExposedSecret {
-        /// Name of the secret.
-        secret: SecretName,
-    },
+    /// The workload's database is closed to other sites after an exclusion.
+    ClosedDatabase,
 }
 
 /// A copy that a workload lacks after planning.

@@ -1,7 +1,7 @@
 //! Finds suspect data: data whose source is at an excluded or suspended site (I7).
 
 use verbund_model::resource::Standing;
-use verbund_model::{ClusterName, OrgName, SecretName, SiteName, WorkloadName};
+use verbund_model::{ClusterName, OrgName, SiteName, WorkloadName};
 
 use crate::inventory::Inventory;
 
@@ -34,13 +34,18 @@ impl Inventory {
             })
     }
 
-    /// Returns a secret of a workload that an excluded site may know.
-    pub(crate) fn exposed_secret(&self, workload: &WorkloadName) -> Option<&SecretName> {
-        let is_excluded = |site: &SiteName| {
-            self.sites.get(site).is_some_and(|site| site.standing == Standing::Excluded)
-        };
-        let mut secrets = self.secrets.get(workload).filter(|_| self.suspects_data)?.iter();
-        secrets.find(|(_, held)| held.value.exposed.iter().any(is_excluded)).map(|(name, _)| name)
+    /// Sets whether the primary of a workload's database is closed to other sites.
+    pub fn set_database_closed(&mut self, workload: &WorkloadName, is_closed: bool) {
+        if is_closed {
+            self.closed_databases.insert(workload.clone());
+        } else {
+            self.closed_databases.remove(workload);
+        }
+    }
+
+    #[must_use]
+    pub fn is_database_closed(&self, workload: &WorkloadName) -> bool {
+        self.closed_databases.contains(workload) && self.replication(workload).is_some()
     }
 
     /// Returns the clusters of all sites that have the same top organisation as this one.

@@ -6,15 +6,18 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
-use verbund_model::resource::Data;
 use verbund_model::{ClusterName, SecretName};
 
 use super::{objects, passwords};
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, DesiredSecret};
-use crate::distrust::Distrust;
+use crate::distrust::{Distrust, has_copy_of};
 use crate::names;
 use crate::object::Object;
 use crate::observed::ObservedCopy;
+
+/// The target of a closed Service. No pod has a port of this name, so the Service gets no endpoints,
+/// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
+pub const CLOSED_PORT: &str = "verbund-closed";
 
 /// The ways in which excluded sites could reach a database.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,6 +36,13 @@ pub fn exposure(copy: &DesiredCopy) -> Exposure {
     let known = credentials_in(copy, exposed);
     let changed = &known - &credentials_in(copy, &(exposed - changed));
     Exposure { clusters: excluded.clone(), known, changed }
+}
+
+/// Returns true if a database's Service for other sites is closed.
+#[must_use]
+pub fn is_closed(service: &Value) -> bool {
+    let mut ports = service["spec"]["ports"].as_array().into_iter().flatten();
+    ports.any(|port| port["targetPort"] == CLOSED_PORT)
 }
 
 /// Returns the names of the Secrets with the CA and the passwords of a copy's database.
@@ -66,8 +76,7 @@ fn credentials_in(copy: &DesiredCopy, exposed: &BTreeSet<SecretName>) -> BTreeSe
         manifests.iter().filter_map(name_of_credential).chain(whole).collect();
 
     let mut all = credentials(copy);
-    let is_copied = |name: &str| Data::sealed_name(name).is_some_and(|one| exposed.contains(&one));
-    all.retain(|name| known.contains(name.as_str()) || is_copied(name));
+    all.retain(|name| known.contains(name.as_str()) || has_copy_of(exposed, name));
     all
 }
 

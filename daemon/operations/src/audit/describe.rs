@@ -383,6 +383,12 @@ fn database_told(
             Measurement::Upgrading { .. } => t!("did-database-upgrading", workload = workload),
             Measurement::Settings { .. } => t!("did-database-settings", workload = workload),
         },
+        DatabaseReport::Port { closed: true } => {
+            t!("did-database-closed", workload = workload, cluster = cluster)
+        }
+        DatabaseReport::Port { closed: false } => {
+            t!("did-database-opened", workload = workload, cluster = cluster)
+        }
         DatabaseReport::Demoted { .. } => {
             t!("did-database-demoted", workload = workload, cluster = cluster)
         }

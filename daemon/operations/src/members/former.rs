@@ -54,8 +54,10 @@ impl Former {
         self.organisations.iter().any(|organisation| Some(organisation.as_str()) == owner)
     }
 
-    /// Returns the former sites that know a secret's values.
-    pub fn knowing<'a>(&'a self, secret: &'a SealedSecret) -> Vec<&'a SiteName> {
-        secret.exposed.intersection(&self.sites).collect()
+    /// Returns the names of the former sites and owners that may know values of a secret.
+    pub fn knowing<'a>(&'a self, secret: &'a SealedSecret) -> BTreeSet<&'a str> {
+        let sites = secret.exposed.intersection(&self.sites).map(SiteName::as_str);
+        let owners = secret.owners().filter(|owner| self.organisations.contains(*owner));
+        sites.chain(owners.map(OrgName::as_str)).collect()
     }
 }

@@ -490,8 +490,10 @@ impl Ready {
         let Some(next) = self.bundle.as_ref().filter(|next| !next.is_stored) else { return Ok(()) };
         let to = next.recipients(client, &self.tried()).await?;
         let reminder = match &self.key {
-            Some(key) => replacement::reminder(client, key).await?,
-            None => None,
+            Some(key) if replacement::loses_readers(key, &self.workload.organisation, &to) => {
+                replacement::reminder(client, key).await?
+            }
+            _ => None,
         };
 
         next.upload(client, &self.workload, &to, tell).await?;

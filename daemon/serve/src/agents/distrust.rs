@@ -48,5 +48,6 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
         exposed: exposed.iter().map(|one| one.name.clone()).collect(),
         changed: changed.map(|one| one.name.clone()).collect(),
         awaits_cut_off: state.awaits_cut_off(name, here),
+        is_database_closed: state.closed_database(name) == Some(here),
     }
 }

@@ -49,6 +49,8 @@ did-database-compared = verglich die Datenbank von { $workload } auf { $cluster 
 did-database-upgrading = trennte den Standby von { $workload } für eine neue Hauptversion von PostgreSQL
 did-database-settings = meldete, ob alle Commits von { $workload } auf den Standby warten
 did-database-demoted = hat gemeldet, dass die Datenbank von { $workload } auf { $cluster } für einen geplanten Umzug gestoppt ist
+did-database-closed = hat die Datenbank von { $workload } auf { $cluster } für andere Standorte geschlossen
+did-database-opened = hat die Datenbank von { $workload } auf { $cluster } wieder für andere Standorte geöffnet
 did-database-discarded = hat die Datenbank von { $workload } auf { $cluster } verworfen, um sie neu zu kopieren
 
 rows-all = Die Datenbank auf { $cluster } hat jede bestätigte Zeile.

@@ -2,7 +2,7 @@
 
 about-secret = das Geheimnis { $secret } versiegeln (Revision { $revision })
 about-reseal = das Geheimnis { $secret } (Revision { $revision }) für weitere Standorte versiegeln
-about-confirm-replacement = Bestätigung der neuen Werte des Geheimnisses { $secret }
+about-confirm-replacement = die neuen Werte des Geheimnisses { $secret } bestätigen
 about-delete-secret = das Geheimnis { $secret } löschen
 column-secret = Geheimnis
 column-revision = Revision
@@ -22,11 +22,11 @@ secret-to-rotate = { $count ->
 }
 secret-owner-excluded = Eigentümer ausgeschlossen
 secret-former-owner = früherer Eigentümer
-secret-unconfirmed = Frühere Werte von { $secret } sind bei { $sites } bekannt, und Verbund kann versiegelte Werte nicht vergleichen. Sobald alle Passwörter und Schlüssel darin neu sind, führen Sie aus: { $command }
+secret-unconfirmed = Frühere Werte von { $secret } sind bei { $members } bekannt, und Verbund kann versiegelte Werte nicht vergleichen. Sobald alle Passwörter und Schlüssel darin neu sind, führen Sie aus: { $command }
 secret-exposure-unread = Das Geheimnis ist versiegelt. Ob es weiter als einem ausgeschlossenen Mitglied bekannt gilt, zeigt „verbund get secrets --to-rotate“ ({ $reason }).
 secret-replaced-means = Sie bestätigen, dass jedes Passwort und jeder Schlüssel in { $secret } neu ist: { $keys }. Werte, die nicht vertraulich sind, etwa Benutzernamen, dürfen bleiben.
 secret-replaced-question = Haben Sie alle ersetzt?
-secret-confirmed = Bestätigt: Standorte, die nur frühere Werte öffnen konnten, kennen { $secret } nicht mehr.
+secret-confirmed = Bestätigt: Mitglieder, die nur frühere Werte kannten, kennen { $secret } nicht mehr.
 secret-nothing-to-confirm = Nur seine Empfänger kennen { $secret }. Es gibt nichts zu bestätigen.
 secret-orphaned = Die Organisation, der diese Fachverfahren gehören, ist kein Mitglied mehr, und niemand sonst kann ihre Geheimnisse ändern: { $workloads }. Koordinatoren können ein Fachverfahren einer anderen Organisation übergeben, die dann seine Geheimnisse ersetzt (verbund update workload NAME --org ORGANISATION). Sie können es auch mit seinen Geheimnissen löschen (verbund delete workload NAME)
 secret-recipients = Nur diese Standorte können das Geheimnis öffnen. Ihre Versiegelungsschlüssel mit denen vergleichen, die die Standorte nennen („verbund describe site STANDORT“):
@@ -87,7 +87,7 @@ help-secret-reseal_from-env-file = Wie bei „secret set“.
 help-secret-reseal_to = Standort, der das Geheimnis öffnen kann; mehrfach möglich (Vorgabe: alle, an denen das Fachverfahren laufen könnte).
 help-secret-reseal_delegate = Wie bei „secret set“.
 help-secret-confirm-replaced = Bestätigen, dass alle Passwörter und Schlüssel eines Geheimnisses neu sind, damit es nicht mehr als einem ausgeschlossenen Mitglied bekannt gilt
-help-secret-confirm-replaced_name = Name des Geheimnisses. „manifest-secrets“ schließt seine Teile ein, und „bundle“ meint das Bundle des Fachverfahrens.
+help-secret-confirm-replaced_name = Name des Geheimnisses. „manifest-secrets“ schließt seine Teile ein, und „manifest-bundle“ meint das Bundle des Fachverfahrens.
 help-secret-confirm-replaced_workload = Name des Fachverfahrens.
 
 ### Befunde über Standorte.
@@ -136,7 +136,7 @@ page-secret-name-hint = Ein neuer Name legt ein Geheimnis an. Ein vorhandenes be
 page-secret-values = Werte
 page-secret-values-hint = Eine Zeile je Wert: SCHLÜSSEL=WERT. Die Werte werden auf diesem Rechner versiegelt und nie wieder gezeigt.
 page-seal = Versiegeln
-page-secret-exposed = { $secret } kann bei { $sites } bekannt sein. Ersetzen Sie seine Passwörter und Schlüssel, und bestätigen Sie das dann hier.
+page-secret-exposed = { $secret } kann bei { $members } bekannt sein. Ersetzen Sie seine Passwörter und Schlüssel, und bestätigen Sie das dann hier.
 page-replaced = Neue Werte bestätigen
 page-confirm-replaced = { $secret } bestätigen
 page-not-replaced = Sie haben nicht bestätigt, dass die Werte neu sind.

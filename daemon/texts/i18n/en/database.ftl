@@ -49,6 +49,8 @@ did-database-compared = compared the database of { $workload } on { $cluster } w
 did-database-upgrading = detached the standby of { $workload } for a major upgrade of PostgreSQL
 did-database-settings = reported whether all commits of { $workload } wait for the standby
 did-database-demoted = reported that the database of { $workload } on { $cluster } has stopped for a planned move
+did-database-closed = closed the database of { $workload } on { $cluster } to other sites
+did-database-opened = opened the database of { $workload } on { $cluster } to other sites again
 did-database-discarded = discarded the database of { $workload } on { $cluster }, to copy it again
 
 rows-all = The database on { $cluster } has every acknowledged row.

@@ -22,11 +22,11 @@ secret-to-rotate = { $count ->
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
-secret-unconfirmed = { $sites } knew earlier values of { $secret }, and Verbund cannot compare sealed values. Once all its passwords and keys are new, run: { $command }
+secret-unconfirmed = { $members } knew earlier values of { $secret }, and Verbund cannot compare sealed values. Once all its passwords and keys are new, run: { $command }
 secret-exposure-unread = The secret is sealed. Run "verbund get secrets --to-rotate" to see whether it still counts as known to an excluded member ({ $reason }).
 secret-replaced-means = You confirm that every password and key in { $secret } is new: { $keys }. Values that are not confidential, such as user names, may stay.
 secret-replaced-question = Have you replaced them all?
-secret-confirmed = Confirmed: sites that could open only earlier values no longer know { $secret }.
+secret-confirmed = Confirmed: members that knew only earlier values no longer know { $secret }.
 secret-nothing-to-confirm = Only its recipients know { $secret }. There is nothing to confirm.
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):
@@ -87,7 +87,7 @@ help-secret-reseal_from-env-file = Same as for "secret set".
 help-secret-reseal_to = Site that can open the secret; can be repeated (default: all sites where the workload might run).
 help-secret-reseal_delegate = Same as for "secret set".
 help-secret-confirm-replaced = Confirm that all passwords and keys in a secret are new, so that it no longer counts as known to an excluded member
-help-secret-confirm-replaced_name = Name of the secret. "manifest-secrets" includes its parts, and "bundle" means the bundle of the workload.
+help-secret-confirm-replaced_name = Name of the secret. "manifest-secrets" includes its parts, and "manifest-bundle" means the bundle of the workload.
 help-secret-confirm-replaced_workload = Name of the workload.
 
 ### Findings about sites.
@@ -136,7 +136,7 @@ page-secret-name-hint = A new name creates a secret. An existing secret gets the
 page-secret-values = Values
 page-secret-values-hint = One line for each value: KEY=VALUE. The values are sealed on this machine, and are never shown again.
 page-seal = Seal
-page-secret-exposed = { $sites } may know { $secret }. Replace its passwords and keys, and then confirm that here.
+page-secret-exposed = { $members } may know { $secret }. Replace its passwords and keys, and then confirm that here.
 page-replaced = Confirm new values
 page-confirm-replaced = Confirm { $secret }
 page-not-replaced = You have not confirmed that the values are new.

@@ -57,7 +57,7 @@ struct Exposure {
     secret: SealedSecret,
     /// Former members that could open it.
     sites: Vec<SiteName>,
-    /// True if the organisation that chose the values was excluded.
+    /// True if an organisation that chose present or earlier values was excluded.
     former: bool,
     /// True if that organisation is still the owner. Then nobody can change the values.
     orphaned: bool,
@@ -66,12 +66,12 @@ struct Exposure {
 impl Exposure {
     /// `taken` contains the workloads whose owner is a member now.
     fn of(secret: SealedSecret, former: &Former, taken: &BTreeSet<WorkloadName>) -> Self {
-        let sites = former.knowing(&secret).into_iter().cloned().collect();
-        let is_former = former.organisations.contains(&secret.organisation);
+        let is_former = |owner| former.organisations.contains(owner);
+        let has_former_owner = secret.owners().any(is_former);
         Self {
-            sites,
-            former: is_former,
-            orphaned: is_former && !taken.contains(&secret.workload),
+            sites: secret.exposed.intersection(&former.sites).cloned().collect(),
+            former: has_former_owner,
+            orphaned: is_former(&secret.organisation) && !taken.contains(&secret.workload),
             secret,
         }
     }

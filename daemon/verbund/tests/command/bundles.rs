@@ -261,7 +261,7 @@ fn large_database_fails_over_without_its_owner() {
     let said = scene.apply("anna", "Workload", "fach", &spec).expect(0).all();
     assert_eq!(bundle(&scene).1, ["mitte", "nord"]);
 
-    let confirm = "secret confirm-replaced bundle --workload fach";
+    let confirm = "secret confirm-replaced manifest-bundle --workload fach";
     assert!(said.contains(confirm), "{said}");
     assert!(scene.run("anna", "describe exclusion").out.contains(confirm));
     scene.run("anna", &format!("{confirm} --yes")).expect(0);

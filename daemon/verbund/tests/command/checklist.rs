@@ -256,7 +256,6 @@ fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
     exclude(scene, "org akdb");
     let items = open(scene, 2);
     assert!(items.iter().all(|item| item["owner"] != "akdb"), "{items:?}");
-    assert!(items.iter().any(|item| item["id"] == "task/directive-2-takeover"), "{items:?}");
     let orphan = items.iter().find(|item| item["id"] == "orphan/amt").unwrap();
     let hand_over = orphan["commands"][0].as_str().unwrap().replace("ORGANISATION", "dataport");
     let said = paste(scene, "one", &format!("{hand_over} -o json")).expect(8).json();
@@ -271,6 +270,11 @@ fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
     until_value(nord, ["amt", "key", "password"], "resealed");
 
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
+    let set = scene.run("anna", &reseal.replace("reseal", "set")).expect(0);
+    has(&set, &["akdb knew earlier values", "verbund secret confirm-replaced key"]);
+    has(&scene.run("anna", "get secrets --to-rotate").expect(3), &["former owner"]);
+    assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
+
     write(scene, "amt.key.password", "third");
     follow(scene, 2);
     assert_eq!(kinds(&open(scene, 2)), ["standby"].into());

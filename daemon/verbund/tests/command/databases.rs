@@ -174,3 +174,34 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     sued.set_replicating(true);
     scene.check(0, "data", "ready", "");
 }
+
+#[test]
+#[ignore = "system: make test-system"]
+fn closed_database_moves_only_after_it_has_opened() {
+    let scene = Scene::new();
+    let (nord, sued) = (TestCluster::new("192.0.2.1", true), TestCluster::new("192.0.2.2", true));
+    let _at_nord = scene.agent("nord-1", &nord);
+    scene.apply("anna", "Workload", "fach", &with_database(&[])).expect(0);
+    scene.until("get replications", |said| said.out.contains("nord-1"));
+    let _at_sued = scene.agent("sued-1", &sued);
+    scene.check(3, "copy", "ready", "");
+    nord.set_replicating(true);
+    scene.check(0, "data", "ready", "");
+
+    nord.set_database_closed(true);
+    let closed = "while its database is closed to other sites";
+    scene.until("cluster drain nord-1 --dry-run", |said| said.all().contains(closed));
+    let mut moving = with_database(&[]);
+    moving["requirements"]["sites"] = json!(["sued"]);
+    for said in [
+        scene.run("anna", "move fach --to sued-1 --yes --no-wait"),
+        scene.apply("anna", "Workload", "fach", &moving),
+    ] {
+        assert!(said.code != 0 && said.err.contains(closed), "{}", said.all());
+    }
+    assert_eq!(get(&scene, "placements fach")["status"]["target"], Value::Null);
+
+    nord.set_database_closed(false);
+    scene.until("audit list", |said| said.out.contains("opened the database of fach"));
+    scene.run("anna", "move fach --to sued-1 --yes --no-wait").expect(0);
+}

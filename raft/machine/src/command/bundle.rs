@@ -77,7 +77,7 @@ impl CommandContext<'_> {
         let key = if *number == 0 { self.first_key(part)? } else { self.continued_key(part)? };
 
         if let Some(replaced) = self.take_upload(&at).filter(|_| *number == 0) {
-            self.take_parts(&replaced.key);
+            self.discard_upload(&replaced.key);
         }
         self.state.index.usages.count_bytes(organisation, ciphertext.0.len(), true);
         self.state.tables.parts.put(part_key(&key, *number), Part(Arc::new(ciphertext.clone())));
@@ -118,6 +118,7 @@ impl CommandContext<'_> {
             delegated: true,
             values_since: 1,
             exposed: key.recipients.keys().cloned().collect(),
+            earlier_owners: BTreeSet::new(),
         }))
     }
 
@@ -141,9 +142,7 @@ impl CommandContext<'_> {
     pub(super) fn finish_upload(&mut self, workload: &Workload) {
         if let Some(key) = self.state.uploaded_key(workload).cloned() {
             self.take_upload(&(workload.organisation.clone(), workload.name.clone()));
-            let at = (workload.name.clone(), key.name.clone());
-            let (exposed, earlier) = self.state.exposure_before(&at, Values::Changed);
-            self.put_secret(SealedSecret { exposed, ..key }, earlier);
+            self.put_revision(key, Values::Changed);
         }
     }
 
@@ -157,7 +156,7 @@ impl CommandContext<'_> {
         let expired: Vec<_> = ends.take_while(|(until, _)| *until <= self.now).cloned().collect();
         for (_, at) in expired {
             if let Some(upload) = self.take_upload(&at) {
-                self.take_parts(&upload.key);
+                self.discard_upload(&upload.key);
             }
         }
 
@@ -192,6 +191,14 @@ impl CommandContext<'_> {
         let upload = self.state.tables.uploads.take(at)?;
         self.state.index.upload(at, upload.until, false);
         Some(upload)
+    }
+
+    /// Deletes the parts of an upload that no workload has named. Its recipients could read them.
+    fn discard_upload(&mut self, key: &SealedSecret) {
+        self.take_parts(key);
+        if self.state.last_owner(&key.workload) == Some(&key.organisation) {
+            self.keep_readers(key, self.now);
+        }
     }
 
     fn take_parts(&mut self, key: &SealedSecret) {

@@ -4,8 +4,8 @@
 //! needs m coordinators, as the exclusion did. It also needs the consent of a user who may run
 //! workloads in the new organisation, because nobody is made responsible for what others built.
 //!
-//! The former owner knows the values of the secrets, so the secrets keep that owner until the new
-//! one replaces the values.
+//! The former owner knows the values of the secrets, so they name that owner until the new one has
+//! replaced them.
 
 use std::collections::BTreeSet;
 

@@ -223,7 +223,7 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
         Refused::LacksData { cluster } => phrase::lacks_data(cluster, workload),
         Refused::LacksFiles { cluster } => phrase::lacks_copy(cluster, workload),
         Refused::SuspectData { cluster } => phrase::data_is_suspect(workload, cluster),
-        Refused::ExposedSecret { secret } => phrase::database_is_closed(secret, workload),
+        Refused::ClosedDatabase => phrase::database_is_closed(workload),
         Refused::NoTarget => phrase::no_target(workload),
     };
 

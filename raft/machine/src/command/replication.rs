@@ -39,7 +39,7 @@ impl CommandContext<'_> {
             (None, _) => return Ok(unchanged),
         };
 
-        let (is_primary, mut is_measured) = (after.primary == *cluster, false);
+        let (is_primary, mut is_recorded) = (after.primary == *cluster, false);
         let is_suspect = self.state.index.inventory.is_suspect(&after.primary);
         match report {
             DatabaseReport::Reachable { address } => {
@@ -49,6 +49,9 @@ impl CommandContext<'_> {
                 if is_primary && is_active(*epoch) && !after.serving =>
             {
                 serve(&mut after, self.now);
+            }
+            DatabaseReport::Port { closed } if is_primary => {
+                is_recorded = self.set_closed_database(name, closed.then_some(cluster));
             }
             // No report may attach the standby to a suspect primary, or give up its database.
             _ if is_suspect => {}
@@ -79,7 +82,7 @@ impl CommandContext<'_> {
                 }
             }
             DatabaseReport::Measured(measurement) => {
-                is_measured = self.record_measurement(&mut after, cluster, *measurement);
+                is_recorded = self.record_measurement(&mut after, cluster, *measurement);
             }
             _ => {}
         }
@@ -87,7 +90,7 @@ impl CommandContext<'_> {
 
         if before.as_ref() != Some(&after) {
             self.put_replication(after);
-        } else if !is_measured {
+        } else if !is_recorded {
             return Ok(unchanged);
         }
         Ok(self.changed())

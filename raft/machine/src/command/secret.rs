@@ -56,22 +56,17 @@ impl CommandContext<'_> {
         self.state.check_recipients("sealed.recipients", &sealed.recipients)?;
         self.state.check_room(workload, name, sealed)?;
 
-        let same = old.filter(|_| values == Values::Same);
-        let values_since = same.map_or(sealed.revision, |old| old.values_since);
-        // After a handover, the former owner knows the values until they are replaced.
-        let organisation = same.map_or(organisation, |old| old.organisation.clone());
-        let (exposed, earlier) = self.state.exposure_before(&key, values);
-
         let secret = SealedSecret {
             workload: workload.clone(),
             name: name.clone(),
             organisation,
             sealed: sealed.clone(),
             delegated,
-            values_since,
-            exposed,
+            values_since: sealed.revision,
+            exposed: BTreeSet::new(),
+            earlier_owners: BTreeSet::new(),
         };
-        self.put_secret(secret, earlier);
+        self.put_revision(secret, values);
         self.put_release(workload, release);
         Ok(self.changed())
     }
@@ -240,10 +235,10 @@ impl State {
     pub fn secrets_to_rotate(&self) -> impl Iterator<Item = &Held<SealedSecret>> {
         let any = self.directives().next().is_some();
         self.secrets().filter(move |secret| {
-            let SealedSecret { workload, organisation, exposed, .. } = &secret.value;
+            let SealedSecret { workload, exposed, .. } = &secret.value;
             let owner = self.workload(workload).map(|workload| &workload.value.organisation);
             any && owner.is_some_and(|owner| !self.is_excluded_organisation(owner))
-                && (self.is_excluded_organisation(organisation)
+                && (secret.value.owners().any(|owner| self.is_excluded_organisation(owner))
                     || exposed.iter().any(|site| self.is_excluded_site(site)))
         })
     }

@@ -220,6 +220,7 @@ impl State {
         now: Millis,
         change: TicketName,
     ) -> Result<Plan, Refusal> {
+        self.check_closed_database_stays(workload, now, &change)?;
         let inventory = self.inventory_with(workload, &change);
         let workload = workload.name.clone();
         sound_plan(

@@ -81,6 +81,7 @@ fn stored(state: &State, part: &BundlePart) -> Vec<u8> {
         delegated: true,
         values_since: 1,
         exposed,
+        earlier_owners: [].into(),
     };
     state.bundle_ciphertext(&key)
 }
@@ -172,22 +173,39 @@ fn bundle_ends_with_the_last_version_that_names_it() {
     }
 }
 
-#[test]
-fn refused_change_of_an_order_returns_to_the_earlier_bundle() {
+/// Returns an order whose change has begun with a second bundle. These sites can open the first.
+fn changing_order(sites: &[&str]) -> Market {
     let mut market = Market::new();
     market.activate(&[]);
-    let deliver = |market: &mut Market, number| {
-        for part in parts(&market.scenario, number, &["nord", "site-b", "site-c"]) {
+    let deliver = |market: &mut Market, number, sites: &[&str]| {
+        for part in parts(&market.scenario, number, sites) {
             let part = BundlePart { workload: name("db"), organisation: name("b"), ..part };
             market.provide(Command::UploadBundle(part));
         }
         market.provide(workload("b", Some("kost"), bundled(number, ordered_spec())));
     };
 
-    deliver(&mut market, 1);
+    deliver(&mut market, 1, sites);
     market.step(market.changing("17.1", "m"));
     market.step(OrderStep::Approve {});
-    deliver(&mut market, 2);
+    deliver(&mut market, 2, &["nord", "site-b", "site-c"]);
+    market
+}
+
+#[test]
+fn earlier_bundle_inherits_the_readers_of_a_refused_change() {
+    let mut market = changing_order(&["nord", "site-b"]);
+    market.step(OrderStep::Refuse { reason: "no room".to_owned() });
+
+    let order = site_order(&market.scenario.federation, "site-c");
+    exclude(&mut market.scenario, order);
+    let listed = market.scenario.federation.state.secrets_to_rotate();
+    assert_eq!(Vec::from_iter(listed.map(|held| held.value.name.clone())), [bundle(1)]);
+}
+
+#[test]
+fn refused_change_of_an_order_returns_to_the_earlier_bundle() {
+    let mut market = changing_order(&["nord", "site-b", "site-c"]);
     assert_eq!(keys(&market.scenario), [bundle(1), bundle(2)]);
 
     market.step(OrderStep::Refuse { reason: "no room".to_owned() });
@@ -309,6 +327,19 @@ fn exclusion_lists_the_bundle_until_the_next_one_is_confirmed() {
     scenario.federation.act(&scenario.ada(), confirm(bundle(3).as_str()));
     release(&mut scenario, 4, &["nord"]);
     assert_eq!(scenario.federation.state.secrets_to_rotate().count(), 0);
+}
+
+#[test]
+fn bundle_inherits_the_readers_of_an_upload_that_was_not_applied() {
+    let mut scenario = scenario();
+    release(&mut scenario, 1, &["nord"]);
+    let abandoned = parts(&scenario, 2, &["nord", "site-c"]);
+    upload(&mut scenario, &abandoned);
+    release(&mut scenario, 3, &["nord"]);
+
+    let order = site_order(&scenario.federation, "site-c");
+    exclude(&mut scenario, order);
+    assert_eq!(scenario.federation.state.secrets_to_rotate().count(), 1);
 }
 
 #[test]

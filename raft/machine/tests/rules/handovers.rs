@@ -6,7 +6,8 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Command, Hash, Refusal};
 
 use crate::exclusions::{exclude, organisation_order};
-use crate::scenario::{Scenario, requirements, spec, workload};
+use crate::scenario::{Scenario, requirements, restored, spec, workload};
+use crate::secret_exposure::confirm;
 use crate::secrets::sealed;
 use crate::stored_data::{claim, report};
 use crate::support::build::name;
@@ -148,8 +149,18 @@ fn workload_keeps_running_under_its_new_owner() {
         "sealing the same values again must not end the need for rotation"
     );
 
-    let others = set(&scenario, 3, false);
-    scenario.federation.act(&ada, others);
+    let refusal = scenario.refused_everywhere(&ada, confirm("db")).to_string();
+    assert!(refusal.contains("b knows the present values"), "{refusal}");
+
+    for (revision, same_values) in [(3, false), (4, false), (5, true)] {
+        let next = set(&scenario, revision, same_values);
+        scenario.federation.act(&ada, next);
+        assert_eq!(to_rotate(&scenario), 1, "revision {revision} may repeat a password");
+    }
+    scenario.federation.state = restored(&scenario.federation.state);
+    assert_eq!(to_rotate(&scenario), 1);
+
+    scenario.federation.act(&ada, confirm("db"));
     assert_eq!(to_rotate(&scenario), 0);
     let secret = &scenario.federation.state.secret(&(workload("w"), name("db"))).unwrap().value;
     assert_eq!(secret.organisation, name("kost"));

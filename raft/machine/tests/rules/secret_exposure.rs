@@ -115,6 +115,54 @@ fn new_part_of_the_manifests_inherits_the_exposure() {
 }
 
 #[test]
+fn secret_that_is_deleted_and_set_again_stays_listed() {
+    let mut scenario = with_secret(9, "db");
+    exclude_b(&mut scenario);
+    let delete = Command::DeleteSecret { workload: name("w"), name: name("db") };
+    act(&mut scenario, delete.clone());
+    assert_eq!(listed(&scenario), NONE);
+
+    scenario.federation.state = restored(&scenario.federation.state);
+    seal(&mut scenario, "db", &["nord"], false);
+    assert_eq!(listed(&scenario), ["db"]);
+
+    act(&mut scenario, confirm("db"));
+    act(&mut scenario, delete);
+    seal(&mut scenario, "db", &["nord"], false);
+    assert_eq!(listed(&scenario), NONE);
+}
+
+#[test]
+fn workload_that_is_deleted_and_applied_again_keeps_the_readers_of_all_parts() {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_on(9);
+    let mut nowhere = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
+    nowhere.secrets = [name("missing")].into();
+    act(&mut scenario, apply("w", nowhere.clone()));
+    seal(&mut scenario, "manifest-secrets-0000000b", &["nord"], false);
+    seal(&mut scenario, "manifest-secrets-0000000a", &BOTH, false);
+
+    act(&mut scenario, Command::DeleteWorkload { name: name("w") });
+    assert_eq!(scenario.federation.state.secrets().count(), 0);
+    exclude_b(&mut scenario);
+    act(&mut scenario, apply("w", nowhere));
+    seal(&mut scenario, "manifest-secrets", &["nord"], false);
+    assert_eq!(listed(&scenario), ["manifest-secrets"]);
+}
+
+#[test]
+fn earlier_part_inherits_the_readers_of_a_refused_release() {
+    let (old, new) = ("manifest-secrets-0000000a", "manifest-secrets-0000000b");
+    let mut scenario = with_secret(9, "db");
+    seal(&mut scenario, old, &["nord"], false);
+    seal(&mut scenario, new, &BOTH, false);
+    act(&mut scenario, Command::DeleteSecret { workload: name("w"), name: name(new) });
+
+    exclude_b(&mut scenario);
+    assert_eq!(listed(&scenario), ["db", old]);
+}
+
+#[test]
 fn another_organisation_cannot_confirm() {
     let mut scenario = with_secret(9, "db");
     let chef = scenario.chefs[1].clone();

@@ -10,7 +10,6 @@ use crate::data_copies::{with_files, with_secret};
 use crate::databases::{CLUSTERS, Scene, drill, site_of, with_data};
 use crate::exclusions::{exclude, site_order};
 use crate::scenario::{Scenario, apply, ended, restored};
-use crate::secret_exposure::{confirm, seal};
 use crate::support::build::name;
 
 use ReplicaState::{Current, Detached, Joining, Streaming};
@@ -321,19 +320,85 @@ fn outage_doubts_copied_secrets_too() {
     assert_eq!(state.outages_of(&name("w")).next_back().unwrap().files, Some(Missing::Unknown));
 }
 
+impl Scene {
+    fn close_port(&mut self, closed: bool) -> bool {
+        let primary = self.primary.clone();
+        self.report(&primary, DatabaseReport::Port { closed })
+    }
+
+    /// Returns the workload with requirements that only its standby meets.
+    fn only_at_standby(&self) -> WorkloadSpec {
+        let mut spec = with_data();
+        spec.requirements.sites = [name(site_of(&self.standby))].into();
+        spec
+    }
+}
+
 #[test]
-fn database_moves_only_after_its_exposed_secrets_are_replaced() {
+fn database_moves_only_while_its_port_is_open() {
     let mut scene = Scene::current();
-    let (primary, standby) = (scene.primary.clone(), scene.standby.clone());
-    let third = CLUSTERS.into_iter().find(|one| *one != primary && *one != standby).unwrap();
-    let order = site_order(&scene.scenario.federation, site_of(third));
-    exclude(&mut scene.scenario, order);
-    seal(&mut scene.scenario, "db-sites-ca", &[site_of(&primary), site_of(&standby)], false);
+    assert!(scene.close_port(true) && !scene.close_port(true));
+    scene.scenario.federation.state = restored(&scene.scenario.federation.state);
 
-    let relocate = Command::Relocate { workload: name("w"), to: name(&standby), emergency: None };
-    assert!(scene.refused(relocate.clone()).contains("knows the secret db-sites-ca"));
+    let to = name(&scene.standby);
+    let relocate = Command::Relocate { workload: name("w"), to, emergency: None };
+    for command in [relocate.clone(), drill()] {
+        assert!(scene.refused(command).contains("cannot move while its database is closed"));
+    }
 
-    scene.act(confirm("db-sites-ca"));
+    scene.close_port(false);
     scene.act(relocate);
+    assert_eq!(scene.active(), None);
+}
+
+#[test]
+fn standby_cannot_report_the_port() {
+    let mut scene = Scene::current();
+    scene.close_port(true);
+    let standby = scene.standby.clone();
+    assert!(!scene.report(&standby, DatabaseReport::Port { closed: false }));
+}
+
+#[test]
+fn failover_leaves_the_closed_port_behind() {
+    let mut scene = Scene::current();
+    scene.close_port(true);
+    scene.lose_primary_for_good();
+
+    assert_eq!(scene.active().as_ref(), Some(&scene.standby));
+    assert_eq!(scene.scenario.federation.state.closed_database(&name("w")), None);
+}
+
+#[test]
+fn change_that_moves_a_closed_database_is_refused() {
+    let mut scene = Scene::current();
+    scene.close_port(true);
+    let moving = apply("w", scene.only_at_standby());
+    assert!(scene.refused(moving.clone()).contains("this change would move"));
+
+    scene.act(apply("w", WorkloadSpec { priority: 9, ..with_data() }));
+    assert_eq!(scene.active().as_ref(), Some(&scene.primary));
+
+    scene.close_port(false);
+    scene.act(moving);
+    assert_eq!(scene.active(), None);
+}
+
+#[test]
+fn move_that_was_due_before_waits_for_the_port_and_refuses_no_change() {
+    // The move is due once the standby has the rows.
+    let mut scene = Scene::new(with_data());
+    scene.act(apply("w", scene.only_at_standby()));
+    scene.close_port(true);
+    scene.observe(&[Streaming, Joining, Current]);
+
+    scene.act(apply("w", WorkloadSpec { priority: 9, ..scene.only_at_standby() }));
+    scene.replan_if_due();
+    assert_eq!(scene.active().as_ref(), Some(&scene.primary));
+
+    let before = scene.scenario.federation.state.clone();
+    scene.close_port(false);
+    assert!(scene.scenario.federation.state.concerned_since(&before).contains(&name("w")));
+    scene.replan_if_due();
     assert_eq!(scene.active(), None);
 }

@@ -254,4 +254,15 @@ pub enum DatabaseReport {
     },
     /// A measurement of the database.
     Measured(Measurement),
+    /// The primary has closed its port for other sites after an exclusion, or has opened it again.
+    /// Needs log format 9.
+    Port {
+        /// Whether the port is closed.
+        closed: bool,
+    },
+}
+
+impl DatabaseReport {
+    /// The first log format that accepts [`Self::Port`].
+    pub const PORT_FROM: u32 = 9;
 }

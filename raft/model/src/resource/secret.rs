@@ -1,11 +1,13 @@
 //! The sealed secrets of workloads. Everyone can see the names of their keys, but never the values.
 
+mod stored;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::Der;
+use super::{Bundle, Der};
 use crate::id::{OrgName, SecretName, SiteName, WorkloadName};
 use crate::key::PublicKey;
 
@@ -38,7 +40,8 @@ pub struct Sealed {
 
 /// A sealed secret of a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(remote = "Self", rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "SealedSecret")]
 pub struct SealedSecret {
     /// Name of the workload.
     pub workload: WorkloadName,
@@ -57,6 +60,10 @@ pub struct SealedSecret {
     /// could open earlier values, until the owner confirms their replacement. If one of them is
     /// excluded, the values must be replaced.
     pub exposed: BTreeSet<SiteName>,
+    /// Other organisations that ran the workload and chose earlier values, until the owner
+    /// confirms their replacement. Left out if there are none, and before log format 9.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub earlier_owners: BTreeSet<OrgName>,
 }
 
 impl SealedSecret {
@@ -75,6 +82,22 @@ impl SealedSecret {
     #[must_use]
     pub fn is_of_manifests(name: &SecretName) -> bool {
         Self::is_part(name) || name.as_str() == Self::OF_MANIFESTS
+    }
+
+    /// Returns the name that a secret shares with its successors. Bundles and parts get a new name
+    /// when they change.
+    #[must_use]
+    pub fn lasting_name(name: &SecretName) -> &str {
+        match name.as_str() {
+            bundle if Bundle::is_name(bundle) => "manifest-bundle",
+            _ if Self::is_part(name) => Self::OF_MANIFESTS,
+            other => other,
+        }
+    }
+
+    /// Returns the organisations that chose its present or earlier values.
+    pub fn owners(&self) -> impl Iterator<Item = &OrgName> {
+        self.earlier_owners.iter().chain([&self.organisation])
     }
 }
 

@@ -92,8 +92,7 @@ fn keep_or_move(
     }
 
     if leased {
-        if draft.may_move() && draft.should_leave(serving) && draft.check_database_is_open().is_ok()
-        {
+        if draft.may_move() && draft.should_leave(serving) && !draft.is_database_closed() {
             move_if_possible(draft, serving);
         }
         return Ok(());
@@ -117,6 +116,10 @@ fn keep_or_move(
 
 /// Moves the copy at a person's request. A place is found and reserved before anything stops.
 fn move_on_request(draft: &mut Draft<'_, '_>, serving: &ClusterName) -> Result<(), Refused> {
+    if draft.request.cause != Cause::Failover && draft.is_database_closed() {
+        return Err(Refused::ClosedDatabase);
+    }
+
     reserve_target(draft, Some(serving))?;
     draft.stop(serving);
     Ok(())
@@ -152,12 +155,9 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
     if let Some(refused) = draft.unfit(&target, &[]) {
         return Err(refused);
     }
-    if serving.is_some() && draft.request.cause != Cause::Failover {
-        draft.check_database_is_open()?;
-        // The old primary would stop, and the new one would wait for its last rows.
-        if draft.standby_is_behind() {
-            return Err(Refused::LacksData { cluster: target });
-        }
+    // The old primary would stop, and the new one would wait for its last rows.
+    if serving.is_some() && draft.request.cause != Cause::Failover && draft.standby_is_behind() {
+        return Err(Refused::LacksData { cluster: target });
     }
 
     if let Some(other) = draft.placement.target.take_if(|other| *other != target) {

@@ -31,11 +31,9 @@ impl<'a> Draft<'_, 'a> {
         self.data_source().filter(|source| self.workspace.inventory.is_suspect(source))
     }
 
-    /// Fails if the database may be closed to other sites. A move could then wait forever for its
+    /// Returns true if the database is closed to other sites. A move could then wait forever for its
     /// last rows, because a demoted database cannot change the passwords that keep it closed.
-    pub(super) fn check_database_is_open(&self) -> Result<(), Refused> {
-        let inventory = self.workspace.inventory;
-        let exposed = self.replication.and_then(|_| inventory.exposed_secret(&self.demand.name));
-        exposed.map_or(Ok(()), |secret| Err(Refused::ExposedSecret { secret: secret.clone() }))
+    pub(super) fn is_database_closed(&self) -> bool {
+        self.replication.is_some() && self.workspace.inventory.is_database_closed(&self.demand.name)
     }
 }

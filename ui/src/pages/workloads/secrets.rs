@@ -104,15 +104,16 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
 }
 
 fn exposure(former: &Former, secret: &SealedSecret) -> Option<Block> {
-    let sites = Some(former.knowing(secret)).filter(|sites| !sites.is_empty())?;
-    let title = t!("page-secret-exposed", secret = secret.name.as_str(), sites = listed(sites));
+    let members = Some(former.knowing(secret)).filter(|all| !all.is_empty())?;
+    let title = t!("page-secret-exposed", secret = secret.name.as_str(), members = listed(members));
     Some(Block::Alert { tone: Tone::Warning, title, lines: Vec::new() })
 }
 
 /// Returns the form for a secret that a former member may know, but can no longer open.
 fn confirmation(ui: &WebUi, former: &Former, secret: &SealedSecret) -> Option<Block> {
-    let sites = former.knowing(secret);
-    if sites.is_empty() || sites.iter().any(|site| secret.sealed.recipients.contains_key(*site)) {
+    let knows_present_values = former.organisations.contains(&secret.organisation)
+        || secret.sealed.recipients.keys().any(|site| former.sites.contains(site));
+    if knows_present_values || former.knowing(secret).is_empty() {
         return None;
     }
 

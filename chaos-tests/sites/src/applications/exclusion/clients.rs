@@ -115,7 +115,20 @@ impl Trial<'_> {
         let opens = async || self.log_in(Client::Member, NEW_PASSWORD).await;
         step("the database is open to other sites again", opens).await?;
         ensure!(self.log_in(Client::Member, FIRST_PASSWORD).await.is_err(), "ARRIVED: a login");
-        Ok(())
+
+        step("the log knows that the database is open", async || {
+            ensure!(!self.refuses_move()?, "the database is still closed");
+            Ok(())
+        })
+        .await
+    }
+
+    /// Returns true if a move is refused for the closed database. No other site is left, so it is
+    /// refused in any case.
+    fn refuses_move(&self) -> Result<bool> {
+        let to = self.0.cluster_name(SUSPECT)?;
+        let said = self.0.shown(&["--lang", "en", "move", NAME, "--to", &to, "--yes", "--no-wait"]);
+        Ok(said.contains("while its database is closed"))
     }
 
     /// Replaces the secrets in three steps. The old password must never pass the port.
@@ -152,6 +165,7 @@ impl Trial<'_> {
 
         let events = self.0.shown(&["get", "events", NAME]);
         ensure!(events.contains(reason), "{events}");
+        ensure!(self.refuses_move()?, "MOVED: a closed database may move");
         Ok(())
     }
 }

@@ -44,8 +44,7 @@ impl Access {
 
 impl Excluded {
     pub(super) fn knows(&self, secret: &SecretOutline) -> bool {
-        !secret.exposed.is_disjoint(&self.sites)
-            || self.organisations.contains(&secret.organisation)
+        !secret.exposed.is_disjoint(&self.sites) || !secret.owners.is_disjoint(&self.organisations)
     }
 }
 

@@ -114,16 +114,12 @@ pub enum Duty {
     Soundness,
     /// Replace the other keys and credentials that were on its machines.
     Credentials,
-    /// Check the secrets of workloads that were taken over. The log forgets their former owner with
-    /// their next revision.
-    Takeover,
     /// Switch its systems off, and destroy the data there.
     Data,
 }
 
 impl Duty {
-    pub const ALL: [Self; 5] =
-        [Self::Evidence, Self::Soundness, Self::Credentials, Self::Takeover, Self::Data];
+    pub const ALL: [Self; 4] = [Self::Evidence, Self::Soundness, Self::Credentials, Self::Data];
 
     /// Returns the name of its task.
     #[must_use]
@@ -132,7 +128,6 @@ impl Duty {
             Self::Evidence => "evidence",
             Self::Soundness => "soundness",
             Self::Credentials => "credentials",
-            Self::Takeover => "takeover",
             Self::Data => "data",
         };
         format!("directive-{}-{word}", excluded.number)
@@ -144,7 +139,6 @@ impl Duty {
             Self::Evidence => t!("checklist-evidence", who = listed(&excluded.sites)),
             Self::Soundness => t!("checklist-soundness", who = listed(&excluded.sites)),
             Self::Credentials => t!("checklist-credentials", who = listed(&excluded.sites)),
-            Self::Takeover => t!("checklist-takeover", who = listed(&excluded.organisations)),
             Self::Data => t!("checklist-data", who = listed(&excluded.sites)),
         }
     }

@@ -288,7 +288,6 @@ impl<'a> Scope<'a> {
 
         // Both investigations need what the destruction ends.
         let is_due = |duty: &Duty| match duty {
-            Duty::Takeover => !self.excluded.organisations.is_empty(),
             _ if self.excluded.sites.is_empty() => false,
             Duty::Evidence => task(Duty::Data).is_none(),
             Duty::Soundness => task(Duty::Data).is_none() && has_data,

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_keys::SecretValues;
+use verbund_machine::CONFIRMED_REPLACEMENTS;
 use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{SecretName, WorkloadName};
@@ -51,7 +52,9 @@ pub(super) async fn parts(
     }
 
     // The owner confirms all parts together, so those that a former member knows change together.
-    if all.iter().any(|values| !known.iter().any(|(note, _)| note.is_of(values))) {
+    if all.iter().any(|values| !known.iter().any(|(note, _)| note.is_of(values)))
+        && client.has_format(CONFIRMED_REPLACEMENTS).await?
+    {
         let former = Former::read(client).await?;
         known.retain(|(_, (_, old))| former.knowing(old).is_empty());
     }

@@ -17,8 +17,8 @@ use crate::workloads::prepare::{holds_generated_values, holds_only_secrets};
 pub struct SecretOutline {
     pub workload: WorkloadName,
     pub name: SecretName,
-    /// The organisation that chose the values.
-    pub organisation: OrgName,
+    /// The organisations that chose its present or earlier values.
+    pub owners: BTreeSet<OrgName>,
     pub keys: BTreeSet<String>,
     pub recipients: BTreeSet<SiteName>,
     pub exposed: BTreeSet<SiteName>,
@@ -35,7 +35,7 @@ impl SecretOutline {
         Self {
             workload: secret.workload.clone(),
             name: secret.name.clone(),
-            organisation: secret.organisation.clone(),
+            owners: secret.owners().cloned().collect(),
             keys: secret.sealed.keys.clone(),
             recipients: secret.sealed.recipients.keys().cloned().collect(),
             exposed: secret.exposed.clone(),
@@ -62,11 +62,13 @@ impl SecretOutline {
     fn parse(Resource { metadata, spec, status, .. }: &Resource) -> Result<Self, Failure> {
         let name = metadata.name.split_once('.').map_or("", |(_, name)| name);
         let recipients = spec["recipients"].as_object().into_iter().flat_map(|all| all.keys());
+        let earlier_owners = status["earlierOwners"].as_array().into_iter().flatten();
+        let owners = earlier_owners.chain([&spec["organisation"]]);
 
         Ok(Self {
             workload: Deserialize::deserialize(&spec["workload"])?,
             name: name.parse()?,
-            organisation: Deserialize::deserialize(&spec["organisation"])?,
+            owners: owners.map(OrgName::deserialize).collect::<Result<_, _>>()?,
             keys: Deserialize::deserialize(&spec["keys"])?,
             recipients: recipients
                 .map(|site| site.parse::<SiteName>())

@@ -1,5 +1,5 @@
-//! Confirms that a secret has kept no confidential value. Until then, the log counts each site that
-//! could open an earlier revision as knowing it.
+//! Confirms that a secret has kept no confidential value. Until then, the log counts each member that
+//! knew an earlier revision as knowing it.
 
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
@@ -7,27 +7,21 @@ use verbund_identity::Precondition;
 use verbund_machine::CONFIRMED_REPLACEMENTS;
 use verbund_model::resource::{Bundle, Replacement, SealedSecret};
 use verbund_model::view::Kind;
-use verbund_model::{Command, SecretName, WorkloadName};
+use verbund_model::{Command, OrgName, SecretName, WorkloadName};
 use verbund_texts::{listed, t};
 
+use super::recipients::Recipients;
 use super::{Origin, SecretToSeal, existing, find};
 use crate::members::former::Former;
 use crate::workloads::placing;
 
-/// Returns the name under which a user confirms a secret. Bundles and parts get a new name when they
-/// change, so a command that is printed before cannot have it.
-fn lasting_name(name: &SecretName) -> &str {
-    match name.as_str() {
-        bundle if Bundle::is_name(bundle) => "bundle",
-        _ if SealedSecret::is_part(name) => SealedSecret::OF_MANIFESTS,
-        other => other,
-    }
-}
-
 /// Returns the command with which the owner confirms a secret.
 #[must_use]
 pub fn command(workload: &WorkloadName, name: &SecretName) -> String {
-    format!("verbund secret confirm-replaced {} --workload {workload}", lasting_name(name))
+    format!(
+        "verbund secret confirm-replaced {} --workload {workload}",
+        SealedSecret::lasting_name(name)
+    )
 }
 
 /// Returns the secrets that this command means, with their versions. Leaves out those that only
@@ -40,7 +34,7 @@ pub async fn open(
     let mut all = Vec::from_iter(find(client, workload, name).await?);
     if all.is_empty() {
         let used = placing::workload(client, workload).await?.spec.sealed_manifests;
-        for one in used.iter().filter(|one| lasting_name(one) == name.as_str()) {
+        for one in used.iter().filter(|one| SealedSecret::lasting_name(one) == name.as_str()) {
             all.push(existing(client, workload, one).await?);
         }
     }
@@ -49,16 +43,17 @@ pub async fn open(
     }
 
     let former = Former::read(client).await?;
-    all.retain(|(_, secret)| {
-        has_other_readers(secret)
-            || !former.knowing(secret).is_empty()
-            || former.organisations.contains(&secret.organisation)
-    });
+    all.retain(|(_, secret)| has_other_readers(secret) || !former.knowing(secret).is_empty());
     Ok(all)
 }
 
 fn has_other_readers(secret: &SealedSecret) -> bool {
-    secret.exposed.iter().ne(secret.sealed.recipients.keys())
+    secret.exposed.iter().ne(secret.sealed.recipients.keys()) || !secret.earlier_owners.is_empty()
+}
+
+/// Returns true if a member that knows a secret will not know its next values.
+pub(crate) fn loses_readers(old: &SealedSecret, owner: &OrgName, to: &Recipients) -> bool {
+    old.exposed.iter().any(|site| !to.contains_key(site)) || old.owners().any(|one| one != owner)
 }
 
 /// Describes what the owner confirms.
@@ -91,8 +86,9 @@ pub(super) async fn settle(
     old: Option<&SealedSecret>,
 ) -> Option<String> {
     let SecretToSeal { workload: owner, name, to, origin, .. } = *sealed;
-    let loses_readers = old.is_some_and(|old| old.exposed.iter().any(|one| !to.contains_key(one)));
-    if origin == Origin::Same || !(loses_readers || SealedSecret::is_of_manifests(name)) {
+    // Without `old`, it may inherit the readers of a deleted secret.
+    let may_inherit = old.is_none_or(|old| loses_readers(old, &owner.organisation, to));
+    if origin == Origin::Same || !(may_inherit || SealedSecret::is_of_manifests(name)) {
         return None;
     }
 
@@ -120,13 +116,13 @@ pub(crate) async fn reminder(
     secret: &SealedSecret,
 ) -> Result<Option<String>, Failure> {
     let former = Former::read(client).await?;
-    let (sites, SealedSecret { workload, name, .. }) = (former.knowing(secret), secret);
-    let is_needed = !sites.is_empty() && client.has_format(CONFIRMED_REPLACEMENTS).await?;
+    let (members, SealedSecret { workload, name, .. }) = (former.knowing(secret), secret);
+    let is_needed = !members.is_empty() && client.has_format(CONFIRMED_REPLACEMENTS).await?;
     Ok(is_needed.then(|| {
         t!(
             "secret-unconfirmed",
-            secret = format!("{workload}.{}", lasting_name(name)),
-            sites = listed(sites),
+            secret = format!("{workload}.{}", SealedSecret::lasting_name(name)),
+            members = listed(members),
             command = command(workload, name)
         )
     }))

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use serde_json::{Value, json};
 use verbund_agent_core::files::protocol::CONTAINER;
-use verbund_agent_core::postgres::DatabaseReading;
+use verbund_agent_core::postgres::{CLOSED_PORT, DatabaseReading};
 use verbund_agent_core::{
     ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
     MirrorAnswers, Object, ObjectKey, Observed, ObservedCopy, Scope, TryOutcome,
@@ -26,6 +26,7 @@ pub struct TestCluster {
     database: Mutex<Option<Value>>,
     /// True while its primary replicates to the other site.
     replicates: AtomicBool,
+    is_database_closed: AtomicBool,
     volume: Mutex<Volume>,
     rejected: Mutex<Option<&'static str>>,
     /// Deletions wait while a test holds this lock.
@@ -64,6 +65,7 @@ impl TestCluster {
             address,
             database: Mutex::default(),
             replicates: false.into(),
+            is_database_closed: false.into(),
             volume: Mutex::default(),
             rejected: Mutex::default(),
             deletions: tokio::sync::Mutex::default(),
@@ -75,6 +77,11 @@ impl TestCluster {
     /// a database.
     pub fn set_replicating(&self, replicates: bool) {
         self.replicates.store(replicates, Ordering::SeqCst);
+    }
+
+    /// Shows its database's Service for other sites as closed, or as open.
+    pub fn set_database_closed(&self, is_closed: bool) {
+        self.is_database_closed.store(is_closed, Ordering::SeqCst);
     }
 
     pub fn volume(&self) -> MutexGuard<'_, Volume> {
@@ -197,7 +204,9 @@ impl Driver for TestCluster {
             return Ok(DatabaseReading::default());
         };
         let status = self.service_status();
-        let service = json!({ "spec": { "ports": [{ "port": 5432 }] }, "status": status });
+        let target = self.is_database_closed.load(Ordering::SeqCst).then_some(CLOSED_PORT);
+        let ports = json!([{ "port": 5432, "targetPort": target }]);
+        let service = json!({ "spec": { "ports": ports }, "status": status });
         Ok(DatabaseReading {
             pod: None,
             metrics: Some(Ok(self.metrics(&cluster["spec"]))),

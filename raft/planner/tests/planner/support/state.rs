@@ -498,6 +498,7 @@ impl SecretText {
             delegated: false,
             values_since: 1,
             exposed: self.to.union(&self.before).cloned().collect(),
+            earlier_owners: BTreeSet::new(),
         };
         Arc::new(Versioned { version: 1, created: NOW, changed: NOW, value })
     }

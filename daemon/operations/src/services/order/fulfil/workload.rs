@@ -123,7 +123,7 @@ impl Provider<'_> {
             // The provider does not keep the values, so the sites may seal them for further sites.
             let origin = match again {
                 Some(Values::Same) => secret::Origin::Same,
-                _ if self.delivery.generates(name) => secret::Origin::Generated,
+                Some(Values::New) if self.delivery.generates(name) => secret::Origin::Generated,
                 _ => secret::Origin::Given,
             };
             let to_seal = SecretToSeal { workload, name, values: &values, to: &to, origin };
