@@ -17,8 +17,8 @@ secret-excluded = ausgeschlossen
 secret-other-key = nein: der Standort hat einen neuen Versiegelungsschlüssel
 secret-none-to-rotate = Kein Geheimnis ist einem ausgeschlossenen Standort oder einer ausgeschlossenen Organisation bekannt.
 secret-to-rotate = { $count ->
-    [one] Ein ausgeschlossener Standort kennt ein Geheimnis. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt die Befehle.
-   *[other] Ausgeschlossene Standorte kennen { $count } Geheimnisse. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt für jedes die Befehle.
+    [one] Ein ausgeschlossenes Mitglied kennt ein Geheimnis. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt die Befehle.
+   *[other] Ausgeschlossene Mitglieder kennen { $count } Geheimnisse. Setzen Sie neue Werte, und bestätigen Sie das mit „verbund secret confirm-replaced“. „verbund describe exclusion“ nennt für jedes die Befehle.
 }
 secret-owner-excluded = Eigentümer ausgeschlossen
 secret-former-owner = früherer Eigentümer
@@ -26,7 +26,7 @@ secret-unconfirmed = Frühere Werte von { $secret } sind bei { $members } bekann
 secret-exposure-unread = Das Geheimnis ist versiegelt. Ob es weiter als einem ausgeschlossenen Mitglied bekannt gilt, zeigt „verbund get secrets --to-rotate“ ({ $reason }).
 secret-replaced-means = Sie bestätigen, dass jedes Passwort und jeder Schlüssel in { $secret } neu ist: { $keys }. Werte, die nicht vertraulich sind, etwa Benutzernamen, dürfen bleiben.
 secret-replaced-question = Haben Sie alle ersetzt?
-secret-confirmed = Bestätigt: Mitglieder, die nur frühere Werte kannten, kennen { $secret } nicht mehr.
+secret-confirmed = Der Austausch von { $secret } ist bestätigt.
 secret-nothing-to-confirm = Nur seine Empfänger kennen { $secret }. Es gibt nichts zu bestätigen.
 secret-orphaned = Die Organisation, der diese Fachverfahren gehören, ist kein Mitglied mehr, und niemand sonst kann ihre Geheimnisse ändern: { $workloads }. Koordinatoren können ein Fachverfahren einer anderen Organisation übergeben, die dann seine Geheimnisse ersetzt (verbund update workload NAME --org ORGANISATION). Sie können es auch mit seinen Geheimnissen löschen (verbund delete workload NAME)
 secret-recipients = Nur diese Standorte können das Geheimnis öffnen. Ihre Versiegelungsschlüssel mit denen vergleichen, die die Standorte nennen („verbund describe site STANDORT“):

@@ -17,8 +17,8 @@ secret-excluded = excluded
 secret-other-key = no: the site has a new sealing key
 secret-none-to-rotate = No secret is known to an excluded site or organisation.
 secret-to-rotate = { $count ->
-    [one] An excluded site knows one secret. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands.
-   *[other] Excluded sites know { $count } secrets. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands for each.
+    [one] An excluded member knows one secret. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands.
+   *[other] Excluded members know { $count } secrets. Set new values, and confirm that with "verbund secret confirm-replaced". "verbund describe exclusion" names the commands for each.
 }
 secret-owner-excluded = owner excluded
 secret-former-owner = former owner
@@ -26,7 +26,7 @@ secret-unconfirmed = { $members } knew earlier values of { $secret }, and Verbun
 secret-exposure-unread = The secret is sealed. Run "verbund get secrets --to-rotate" to see whether it still counts as known to an excluded member ({ $reason }).
 secret-replaced-means = You confirm that every password and key in { $secret } is new: { $keys }. Values that are not confidential, such as user names, may stay.
 secret-replaced-question = Have you replaced them all?
-secret-confirmed = Confirmed: members that knew only earlier values no longer know { $secret }.
+secret-confirmed = Confirmed the replacement of { $secret }.
 secret-nothing-to-confirm = Only its recipients know { $secret }. There is nothing to confirm.
 secret-orphaned = The organisation that owns these workloads is no longer a member, and nobody else can change their secrets: { $workloads }. Coordinators can hand a workload over to another organisation, which then replaces its secrets (verbund update workload NAME --org ORGANISATION). They can also delete the workload with its secrets (verbund delete workload NAME)
 secret-recipients = Only these sites can open the secret. Compare their sealing keys with those that the sites name ("verbund describe site SITE"):

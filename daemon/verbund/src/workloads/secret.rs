@@ -12,16 +12,15 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, say};
 use verbund_model::catalogue::Order;
-use verbund_model::resource::{Bundle, SealedSecret};
+use verbund_model::resource::{Bundle, SealedSecret, Site};
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, SiteName, WorkloadName};
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::members::checklist::access::renewal;
 use verbund_operations::members::former::Former;
-use verbund_operations::resource::none;
 use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::outline::{Needs, Source};
-use verbund_operations::workloads::secret::sites;
+use verbund_operations::workloads::secret::{replacement, sites};
 use verbund_texts::{listed, t};
 use verbund_view::Table;
 use verbund_view::checklist::copy_replacement;
@@ -59,7 +58,7 @@ struct Exposure {
     sites: Vec<SiteName>,
     /// True if an organisation that chose present or earlier values was excluded.
     former: bool,
-    /// True if that organisation is still the owner. Then nobody can change the values.
+    /// True if the present owner was excluded. Then nobody can change the values.
     orphaned: bool,
 }
 
@@ -234,16 +233,20 @@ pub async fn show(
     workload: &WorkloadName,
     name: &SecretName,
 ) -> Result<Exit, Failure> {
-    let full = format!("{workload}.{name}");
-    let Some(read) = client.get(Kind::Secret, &full).await? else {
-        return Err(none(Kind::Secret, &full));
-    };
-
+    let secrets = replacement::named(client, workload, name).await?;
     let former = Former::read(client).await?;
-    let exposure =
-        Exposure::of(from_resource(&read.value)?, &former, &taken(client, &former).await?);
-    let (secret, all) = (&exposure.secret, sites(client).await?);
+    let taken = taken(client, &former).await?;
+    let rows = secrets.into_iter().map(|(_, secret)| Exposure::of(secret, &former, &taken));
+    let (rows, all) = (Vec::from_iter(rows), sites(client).await?);
 
+    print(&Vec::from_iter(rows.iter().map(|row| description(row, &all))).join("\n"))?;
+    explain_copies(rows.iter().map(|row| &row.secret)).iter().for_each(|text| say(text));
+    advise(client, &rows).await?;
+    Ok(Exit::Ok)
+}
+
+fn description(exposure: &Exposure, all: &[Site]) -> String {
+    let secret = &exposure.secret;
     let mut table = Table::plain();
     let mut row = |name: String, text: String| table.fact(name, text);
     row(t!("column-workload"), secret.workload.to_string());
@@ -255,7 +258,7 @@ pub async fn show(
     row(t!("column-delegated"), if secret.delegated { t!("word-yes") } else { t!("word-no") });
     row(t!("column-exposed"), listed(&secret.exposed));
     row(t!("column-known-to-excluded"), exposure.shown());
-    let mut text = table.render();
+    let facts = table.render();
 
     let mut table =
         Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
@@ -268,12 +271,7 @@ pub async fn show(
         };
         table.row(vec![site.to_string(), fingerprint(&recipient.key), can_open]);
     }
-    text += &format!("\n{}", table.render());
-    print(&text)?;
-
-    explain_copies([secret]).iter().for_each(|text| say(text));
-    advise(client, &[exposure]).await?;
-    Ok(Exit::Ok)
+    format!("{facts}\n{}", table.render())
 }
 
 #[cfg(test)]

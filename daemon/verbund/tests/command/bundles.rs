@@ -264,6 +264,8 @@ fn large_database_fails_over_without_its_owner() {
     let confirm = "secret confirm-replaced manifest-bundle --workload fach";
     assert!(said.contains(confirm), "{said}");
     assert!(scene.run("anna", "describe exclusion").out.contains(confirm));
+    let said = scene.run("anna", "describe secret manifest-bundle --workload fach").expect(0);
+    assert!(said.all().contains("could read the manifests of fach"), "{}", said.all());
     scene.run("anna", &format!("{confirm} --yes")).expect(0);
     assert!(!scene.run("anna", "get secrets --to-rotate").out.contains("bundle-"));
 }

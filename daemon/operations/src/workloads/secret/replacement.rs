@@ -24,9 +24,9 @@ pub fn command(workload: &WorkloadName, name: &SecretName) -> String {
     )
 }
 
-/// Returns the secrets that this command means, with their versions. Leaves out those that only
-/// their recipients know. Fails if it means none.
-pub async fn open(
+/// Returns the secret of this name, or else those of this lasting name, with their versions. Fails
+/// if there is none.
+pub async fn named(
     client: &Client,
     workload: &WorkloadName,
     name: &SecretName,
@@ -41,7 +41,16 @@ pub async fn open(
     if all.is_empty() {
         return Err(crate::resource::none(Kind::Secret, &format!("{workload}.{name}")));
     }
+    Ok(all)
+}
 
+/// Like [`named`], but leaves out secrets that only their recipients know.
+pub async fn open(
+    client: &Client,
+    workload: &WorkloadName,
+    name: &SecretName,
+) -> Result<Vec<(u64, SealedSecret)>, Failure> {
+    let mut all = named(client, workload, name).await?;
     let former = Former::read(client).await?;
     all.retain(|(_, secret)| has_other_readers(secret) || !former.knowing(secret).is_empty());
     Ok(all)
