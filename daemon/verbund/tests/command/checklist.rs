@@ -271,7 +271,7 @@ fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
 
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
     let set = scene.run("anna", &reseal.replace("reseal", "set")).expect(0);
-    has(&set, &["akdb knew earlier values", "verbund secret confirm-replaced key"]);
+    has(&set, &["akdb, sued2 knew earlier values", "verbund secret confirm-replaced key"]);
     has(&scene.run("anna", "get secrets --to-rotate").expect(3), &["former owner"]);
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
 
