@@ -1,4 +1,4 @@
-//! The sites with which a copy must exchange no data, and the secrets that they know (I7).
+//! The sites with which a copy must exchange no data, and the secrets that excluded members know (I7).
 
 use std::collections::BTreeSet;
 
@@ -18,14 +18,14 @@ pub struct Distrust {
     /// The cluster whose data counts, if it is excluded or suspended.
     pub source: Option<ClusterName>,
     pub has_excluded_standby: bool,
-    /// The workload's sealed secrets whose values an excluded site may know.
+    /// The workload's sealed secrets whose values an excluded member may know.
     pub exposed: BTreeSet<SecretName>,
     /// Those among `exposed` that have changed since. Their owner has not confirmed that all values
     /// are new.
     pub changed: BTreeSet<SecretName>,
     /// True if the log waits for the time at which this standby stopped copying.
     pub awaits_cut_off: bool,
-    /// True if the log has this primary's report that its database is closed to other sites.
+    /// True if the log counts this primary's database as closed to other sites.
     pub is_database_closed: bool,
 }
 

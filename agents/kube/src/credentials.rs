@@ -20,7 +20,7 @@ use crate::primary::Primary;
 const MAX_ITERATIONS: u32 = 1_000_000;
 const FINGERPRINT_ITERATIONS: NonZeroU32 = NonZeroU32::new(4_096).unwrap();
 
-/// What the agent remembers of a Secret that an excluded site knows.
+/// What the agent remembers of a Secret that an excluded member knows.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Exposed {
     /// Empty for a CA, and for a Secret that does not exist.
@@ -79,7 +79,7 @@ impl<'a> Credentials<'a> {
         };
         if let Some((name, _)) = self.secrets.iter().find(|(_, secret)| is_known(secret)) {
             return Ok(Some(format!(
-                "an excluded site still knows the value of the Secret {name}"
+                "an excluded member still knows the value of the Secret {name}"
             )));
         }
 

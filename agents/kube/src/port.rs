@@ -20,7 +20,7 @@ use crate::events;
 struct Record {
     /// `None` while the port is open.
     since: Option<Millis>,
-    /// The Secrets that an excluded site has known since then, by name.
+    /// The Secrets that an excluded member has known since then, by name.
     exposed: BTreeMap<String, Exposed>,
     /// The excluded clusters for which the port was ever closed.
     clusters: BTreeSet<ClusterName>,
@@ -71,7 +71,7 @@ impl<'a> Port<'a> {
         // Closing must not wait for the Secrets, so a later call reads them.
         let workload = self.workload;
         if !ports.is_empty() {
-            tracing::info!(%workload, "closing a database to other sites, because a site is excluded");
+            tracing::info!(%workload, "closing a database to other sites, because a member is excluded");
         } else if let Err(error) = self.read_exposed(&mut record, exposure).await {
             tracing::warn!(%workload, %error, "cannot read the Secrets of a closed database; retrying");
         }

@@ -7,12 +7,12 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Observer, Sample, Seen, is_closed, is_down, is_full, is_hopeless,
+    DatabaseReading, Observer, Sample, Seen, exposure, is_closed, is_down, is_full, is_hopeless,
     needs_frequent_samples, waits_for_operator, wanted_major,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
-use verbund_model::resource::{Address, DatabaseReport};
+use verbund_model::resource::{Address, DatabaseReport, Postgres};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_tls::Repeats;
 
@@ -193,8 +193,19 @@ async fn look<D: Driver>(
     if copy.role == DesiredRole::Standby && may_be_stuck {
         seen.hopeless = cannot_catch_up(driver, workload, &reading).await;
     }
-    let port = |service| Port { address: reading.address(), is_closed: is_closed(service) };
-    Ok((seen, reading.service.as_ref().map(port)))
+    let Some(service) = &reading.service else { return Ok((seen, None)) };
+
+    // After an exclusion, the log counts the port as closed before the agent has closed it.
+    let is_closed = is_closed(service)
+        || (copy.distrust.is_database_closed && !stays_open(driver, copy, data).await);
+    Ok((seen, Some(Port { address: reading.address(), is_closed })))
+}
+
+/// Returns true if no exclusion makes the agent close the port of a database.
+async fn stays_open<D: Driver>(driver: &D, copy: &DesiredCopy, data: &Postgres) -> bool {
+    let exposure = exposure(copy);
+    exposure.known.is_empty()
+        && driver.is_database_port_safe(&copy.workload, data, &exposure).await.unwrap_or(false)
 }
 
 /// Returns true if the database of a standby should run again. Its operator backs off for up to 16

@@ -1,4 +1,4 @@
-//! Keeps an excluded site out of databases: closes their ports for other sites while it knows a CA
+//! Keeps an excluded member out of databases: closes their ports for other sites while it knows a CA
 //! or a password, and ends the sessions that it may have (I7).
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -96,7 +96,7 @@ pub(crate) async fn guard<D: Driver>(shared: Arc<Shared>, driver: Arc<D>) {
 async fn enforce<D: Driver>(shared: &Shared, driver: &D, workload: WorkloadName, port: Port) {
     if !port.may_open() {
         tracing::warn!(%workload,
-            "an excluded site knows the CA or a password of a database; closing it to other sites until its owner replaces them");
+            "an excluded member knows the CA or a password of a database; closing it to other sites until its owner replaces them");
     }
 
     let mut keeper =

@@ -221,18 +221,17 @@ pub fn undecided(impact: &Impact) -> String {
     }
 }
 
-/// Names the workloads whose databases trust a CA that the excluded sites know. Empty if there are
+/// Names the workloads whose databases trust a CA that the excluded members know. Empty if there are
 /// none.
 #[must_use]
 pub fn closed_databases(impact: &Impact) -> String {
     let secrets =
         impact.secrets.iter().filter(|secret| secret.ends_with(Postgres::AUTHORITY_SUFFIX));
     let names: Vec<_> = secrets.filter_map(|secret| Some(secret.split_once('.')?.0)).collect();
-    if names.is_empty() {
-        String::new()
-    } else {
-        t!("impact-closed-text", workloads = listed(names))
-    }
+
+    let owned = (!names.is_empty()).then(|| t!("impact-closed-text", workloads = listed(names)));
+    let orphaned = (!impact.orphaned.is_empty()).then(|| t!("impact-closed-orphaned"));
+    Vec::from_iter(owned.into_iter().chain(orphaned)).join(" ")
 }
 
 /// Describes the quorum after an exclusion, and the voters as far as they are known.

@@ -109,7 +109,8 @@ impl State {
     #[must_use]
     pub fn impact(&self, order: &DirectiveAction, now: Millis) -> Impact {
         let reach = self.reach(order);
-        let after = self.without(&reach, Standing::Excluded);
+        let mut after = self.without(&reach, Standing::Excluded);
+        after.close_databases_known_to(&reach);
         let named = order.keys();
 
         Impact {

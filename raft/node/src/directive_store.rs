@@ -8,7 +8,7 @@ use verbund_identity::directive::{Directive, Distrust};
 use verbund_identity::{SignatureVerifier, SignedReceipt, sha256};
 use verbund_machine::State;
 use verbund_model::resource::{Federation, Millis, Recovery, SignedDirective};
-use verbund_model::{FederationId, Hash, KeyId, NodeId, SiteName};
+use verbund_model::{FederationId, Hash, KeyId, NodeId, OrgName, SiteName};
 use verbund_store::{StoreFailure, Tables};
 use verbund_tls::Bundle;
 
@@ -433,6 +433,10 @@ impl DirectiveStore {
 
     pub(crate) fn distrusted_sites(&self) -> BTreeSet<SiteName> {
         self.directives().distrust.sites.clone()
+    }
+
+    pub(crate) fn distrusted_organisations(&self) -> BTreeSet<OrgName> {
+        self.directives().distrust.organisations.clone()
     }
 
     /// Returns true if a directive distrusts this node or its site.

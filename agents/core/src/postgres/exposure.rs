@@ -1,4 +1,4 @@
-//! Finds the secrets with which an excluded site could connect to a database.
+//! Finds the secrets with which an excluded member could connect to a database.
 //!
 //! PostgreSQL cannot tell such a connection from that of a standby or of the application. So the
 //! port for other sites stays closed until the owner has replaced them.
@@ -19,12 +19,12 @@ use crate::observed::ObservedCopy;
 /// and keeps its address. CloudNativePG would restore a changed selector, but leaves the ports.
 pub const CLOSED_PORT: &str = "verbund-closed";
 
-/// The ways in which excluded sites could reach a database.
+/// The ways in which excluded members could reach a database.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Exposure {
     /// The excluded clusters that have a copy of it. Replacing secrets does not end their sessions.
     pub clusters: BTreeSet<ClusterName>,
-    /// The [`credentials`] that an excluded site may know.
+    /// The [`credentials`] that an excluded member may know.
     pub known: BTreeSet<String>,
     /// Those among `known` whose values may already be new.
     pub changed: BTreeSet<String>,
@@ -127,7 +127,7 @@ pub(crate) fn awaited_credentials(copy: &DesiredCopy) -> Option<String> {
     let names = Vec::from_iter(credentials_in(copy, &copy.distrust.exposed));
     (!names.is_empty()).then(|| {
         format!(
-            "the primary accepts no standby while an excluded site knows {}; replace them, see \"verbund describe exclusion\"",
+            "the primary accepts no standby while an excluded member knows {}; replace them, see \"verbund describe exclusion\"",
             names.join(", ")
         )
     })

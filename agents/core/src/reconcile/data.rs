@@ -83,8 +83,11 @@ impl Work<'_> {
             let (is_key, is_foreign) =
                 (name == Data::FILES_KEY, from.is_some_and(|from| from != here));
 
-            let mut acts = if is_key && is_source && !is_sealed {
-                // Each pair of sites gets its own key.
+            let is_taken_over =
+                wanted.sealed.get(name).is_some_and(|one| one.organisation != copy.organisation);
+
+            let mut acts = if is_key && is_source && (!is_sealed || is_taken_over) {
+                // Each pair of sites gets its own key, and so does each owner.
                 let act =
                     Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
                 vec![(act, Why::Changed)]

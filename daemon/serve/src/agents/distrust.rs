@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use verbund_agent_core::Distrust;
 use verbund_machine::State;
 use verbund_model::ClusterName;
-use verbund_model::resource::{CopyRole, Mode, Workload};
+use verbund_model::resource::{CopyRole, Data, Mode, SealedSecret, Workload};
 
 use crate::enforced::Excluded;
 
@@ -33,21 +33,42 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
     let standby = state.replication(name).and_then(|held| held.value.standby.as_ref());
     let standby = standby.or_else(|| state.data_copy(name)?.value.standby.as_ref());
 
-    let is_known_there =
-        |sites: &BTreeSet<_>| sites.iter().any(|site| excluded.has_site(state, site));
     let secrets = has_data.then(|| state.secrets_of(name)).into_iter().flatten();
-    let exposed = secrets.map(|held| &held.value).filter(|one| is_known_there(&one.exposed));
-    let exposed = Vec::from_iter(exposed);
-    let changed = exposed.iter().filter(|one| !is_known_there(&state.present_readers(one)));
+    let knowledge = |secret| Some((secret, knowledge(state, excluded, secret)?));
+    let exposed = Vec::from_iter(secrets.map(|held| &held.value).filter_map(knowledge));
+    let changed = exposed.iter().filter(|(_, known)| *known == Known::EarlierValues);
 
     Distrust {
         excluded: clusters.iter().filter(|cluster| is_excluded(cluster)).cloned().collect(),
         clusters,
         source: source.filter(is_distrusted).cloned(),
         has_excluded_standby: standby.is_some_and(is_excluded),
-        exposed: exposed.iter().map(|one| one.name.clone()).collect(),
-        changed: changed.map(|one| one.name.clone()).collect(),
+        exposed: exposed.iter().map(|(one, _)| one.name.clone()).collect(),
+        changed: changed.map(|(one, _)| one.name.clone()).collect(),
         awaits_cut_off: state.awaits_cut_off(name, here),
         is_database_closed: state.closed_database(name) == Some(here),
     }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Known {
+    PresentValues,
+    EarlierValues,
+}
+
+/// Returns what excluded members know of a secret, if anything.
+fn knowledge(state: &State, excluded: &Excluded, secret: &SealedSecret) -> Option<Known> {
+    let is_excluded_site = |site| excluded.has_site(state, site);
+    // No owner chooses the key for files. Only her pods can read it, and so they can read the files.
+    let is_excluded_owner = |owner| {
+        excluded.has_organisation(state, owner)
+            && Data::sealed_name(Data::FILES_KEY).as_ref() != Some(&secret.name)
+    };
+    if !(secret.exposed.iter().any(is_excluded_site) || secret.owners().any(is_excluded_owner)) {
+        return None;
+    }
+
+    let knows_present_values = is_excluded_owner(&secret.organisation)
+        || state.present_readers(secret).iter().any(|site| excluded.has_site(state, site));
+    Some(if knows_present_values { Known::PresentValues } else { Known::EarlierValues })
 }

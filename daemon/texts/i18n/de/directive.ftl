@@ -98,6 +98,7 @@ impact-undecided = Stehen still, bis der Betreiber entscheidet
 impact-undecided-text = { $workloads }. Ihre Daten liegen bei den Ausgeschlossenen. Das Kopieren endet sofort, aber ein Standby hat alles, was ein Angreifer vorher geschrieben oder gelöscht hat.
 impact-closed = Für andere Standorte gesperrte Datenbanken
 impact-closed-text = { $workloads }. Kein Standby kann sich verbinden, bis der Betreiber die CA und die Passwörter ersetzt hat, die die Ausgeschlossenen kennen.
+impact-closed-orphaned = Etwaige Datenbanken von Fachverfahren ohne Eigentümer, bis eine andere Organisation sie übernimmt und ihre Geheimnisse ersetzt.
 impact-findings = Befunde, die sie kennen
 impact-quorum-after = { $count ->
     [one] Danach stimmt nur { $sites } ab, weil die Zahl der Stimmen ungerade bleibt. Fällt { $sites } aus, sind keine Änderungen möglich, und seine Fachverfahren stehen, bis { $sites } zurück ist

@@ -98,6 +98,7 @@ impact-undecided = Down until the owner decides
 impact-undecided-text = { $workloads }. Their data is at the excluded members. Copying ends at once, but a standby has whatever an intruder wrote or deleted before.
 impact-closed = Databases closed to other sites
 impact-closed-text = { $workloads }. No standby can connect until the owner has replaced the CA and the passwords that the excluded members know.
+impact-closed-orphaned = Any databases of workloads without an owner, until another organisation takes them over and replaces their secrets.
 impact-findings = Findings that they know
 impact-quorum-after = { $count ->
     [one] Afterwards only { $sites } votes, because the number of votes stays odd. If { $sites } is lost, no changes are possible, and its workloads stay down until { $sites } is back

@@ -122,10 +122,10 @@ fn deploy(scene: &Scene) {
 }
 
 /// akdb, which also runs sued, orders `melde-db` from dataport.
-fn order(scene: &Scene) {
+fn order(scene: &Scene, delivery: &str) {
     write(scene, "entry.yaml", ENTRY);
     write(scene, "template.yaml", TEMPLATE);
-    write(scene, "delivery.yaml", DELIVERY);
+    write(scene, "delivery.yaml", delivery);
     write(scene, "order.yaml", ORDER);
 
     for (context, command) in [
@@ -297,7 +297,7 @@ fn printed_commands_lead_from_exclusion_to_readmission() {
     scene.run("thief", "context add thief --replace --key copied").expect(0);
 
     deploy(&scene);
-    order(&scene);
+    order(&scene, DELIVERY);
     has(&scene.run("anna", "describe exclusion").expect(0), &["no exclusion"]);
     scene.run("anna", "describe exclusion 1").expect(1);
 
@@ -356,17 +356,62 @@ fn parts_of_manifests_are_confirmed_together() {
     change_one_of_two_secrets(&"x".repeat(60_000));
 }
 
-/// `padding` lengthens each password.
+#[test]
+#[ignore = "system: make test-system"]
+fn unchanged_part_stays_listed_at_format_8() {
+    let (scene, padding) = (Scene::at_format(8), "x".repeat(60_000));
+    let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
+    apply_two_secrets(&scene, "first", &padding);
+    exclude(&scene, "site sued");
+    scene.until("get secrets --to-rotate", |said| said.code == 3);
+
+    apply_two_secrets(&scene, "second", &padding);
+    has(&scene.run("anna", "get secrets --to-rotate").expect(3), &["manifest-secrets"]);
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn order_confirms_no_password_that_it_sets_again() {
+    let scene = Scene::new();
+    let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
+    order(&scene, &DELIVERY.replace("{text: app}", "random"));
+    let first = password(&scene);
+
+    let spec = scene.run("anna", "get workload melde-db -o json").json()["spec"].clone();
+    let mut without = spec.clone();
+    without["secrets"] = json!([]);
+    scene.apply("anna", "Workload", "melde-db", &without).expect(0);
+    scene.run("anna", "delete secret melde-db.zugang --yes").expect(0);
+    scene.apply("anna", "Workload", "melde-db", &spec).expect(0);
+
+    write(&scene, "order.yaml", &ORDER.replace("connections: 80", "connections: 90"));
+    scene.run("bert", "apply -f order.yaml").expect(0);
+    exclude(&scene, "site sued");
+    let fulfilled = scene.run("anna", "order fulfil melde-db -f delivery.yaml").expect(0);
+
+    has(&fulfilled, &["sued knew earlier values"]);
+    has(&scene.run("anna", "get secrets --to-rotate").expect(3), &["zugang"]);
+    let to_nord = format!("--address {} --data-dir nord/data", scene.sites[0].admin_address());
+    scene.run("bert", &format!("context add bert --replace {to_nord}")).expect(0);
+    assert_eq!(password(&scene), first);
+}
+
+/// Applies `kfz` with the Secrets `db` and `mail`. `padding` lengthens each password.
+fn apply_two_secrets(scene: &Scene, mail: &str, padding: &str) -> Said {
+    let secret = |name: &str, password: &str| {
+        json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name },
+            "stringData": { "password": format!("{password}{padding}") } })
+    };
+    let mut spec = workload(&[]);
+    spec["mode"] = kfz()["mode"].clone();
+    spec["manifests"] = json!([secret("db", "first"), secret("mail", mail)]);
+    scene.apply("anna", "Workload", "kfz", &spec).expect(0)
+}
+
 fn change_one_of_two_secrets(padding: &str) {
     let scene = Scene::new();
     let _agents = add_clusters(&scene, &TestCluster::new("192.0.2.1", false));
-    let apply = |mail: &str| {
-        let mut spec = workload(&[]);
-        let secret = |name: &str, password: &str| json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": { "password": format!("{password}{padding}") } });
-        spec["mode"] = kfz()["mode"].clone();
-        spec["manifests"] = json!([secret("db", "first"), secret("mail", mail)]);
-        scene.apply("anna", "Workload", "kfz", &spec).expect(0)
-    };
+    let apply = |mail: &str| apply_two_secrets(&scene, mail, padding);
     let is_open = || kinds(&open(&scene, 1)).contains("secret");
     let confirm = "verbund secret confirm-replaced manifest-secrets --workload kfz";
 

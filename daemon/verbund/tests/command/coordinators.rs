@@ -1,10 +1,10 @@
 //! Valid keys of coordinators, and a key that has lapsed because it was last used thirteen months
 //! ago.
 
-use verbund_identity::{Genesis, sha256};
+use verbund_identity::Genesis;
 use verbund_kit::{Process, Site, UserCli};
 
-use crate::sites::{found, page, prepare_founding, site_with_pki};
+use crate::sites::{change_genesis, found, page, prepare_founding, site_with_pki};
 
 #[test]
 #[ignore = "system: make test-system"]
@@ -112,20 +112,7 @@ fn founded_long_ago(cli: &UserCli, site: &Site) -> Process {
 /// is the document's hash.
 fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesis) -> Process {
     prepare_founding(cli, site);
-
-    let path = cli.path("nord/data/genesis.json");
-    let (genesis, id) = Genesis::from_bytes(&std::fs::read(&path).unwrap()).unwrap();
-    let changed = change(genesis).to_bytes();
-    std::fs::write(&path, &changed).unwrap();
-    for file in ["nord/data/enrolment.json", ".config/verbund/contexts.yaml"] {
-        let text = std::fs::read_to_string(cli.path(file)).unwrap();
-        assert!(text.contains(&id.to_string()), "{file}: {text}");
-        std::fs::write(
-            cli.path(file),
-            text.replace(&id.to_string(), &sha256(&changed).to_string()),
-        )
-        .unwrap();
-    }
+    change_genesis(cli, change);
 
     let running = site.serve(cli).unwrap();
     site.add_context(cli, "anna", "anna").unwrap();

@@ -1,8 +1,12 @@
 //! Applies a workload with a database, and fails it over to a standby that lacks rows.
 
-use serde_json::{Value, json};
+use std::sync::Arc;
 
-use crate::two_clusters::{Page, Scene, TestCluster, workload};
+use serde_json::{Value, json};
+use verbund_kit::until_true;
+
+use crate::checklist::{exclude, has};
+use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster, workload};
 
 /// Returns a workload with the database `db`, and these objects.
 pub fn with_database(objects: &[Value]) -> Value {
@@ -204,4 +208,50 @@ fn closed_database_moves_only_after_it_has_opened() {
     nord.set_database_closed(false);
     scene.until("audit list", |said| said.out.contains("opened the database of fach"));
     scene.run("anna", "move fach --to sued-1 --yes --no-wait").expect(0);
+}
+
+/// Starts a database at nord, whose CA no other site knows.
+fn only_at_nord(scene: &Scene, user: &str, owner: &str, nord: &Arc<TestCluster>) -> RunningAgent {
+    let agent = scene.agent("nord-1", nord);
+    let mut spec = with_database(&[]);
+    (spec["organisation"], spec["requirements"]["sites"]) = (json!(owner), json!(["nord"]));
+    scene.apply(user, "Workload", "fach", &spec).expect(0);
+
+    scene
+        .cli
+        .until(&["--context", user, "get", "replications"], |said| said.out.contains("nord-1"));
+    let secret = scene.run(user, "get secrets fach.db-sites-ca -o json").expect(0);
+    assert!(!secret.out.contains("\"sued\""), "{}", secret.out);
+    agent
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn database_of_an_excluded_owner_is_closed() {
+    let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", true));
+    scene.run("one", "update org akdb --add-role softwarebetreiber").expect(0);
+    scene.run("bert", "create role bert softwarebetreiber --org akdb").expect(0);
+    let _agent = only_at_nord(&scene, "bert", "akdb", &nord);
+
+    let (preview, _) = exclude(&scene, "org akdb");
+    has(&preview, &["until another organisation takes them over"]);
+
+    // The Service is still open, and the agent has sampled it between these attempts.
+    until_true("the agent does not close the port", || nord.closings() >= 6);
+    let log = scene.run("one", "audit list").expect(0).out;
+    assert!(!log.contains("opened the database"), "{log}");
+}
+
+#[test]
+#[ignore = "system: make test-system"]
+fn database_stays_open_if_the_excluded_site_knows_only_another_secret() {
+    let (scene, nord) = (Scene::new(), TestCluster::new("192.0.2.1", true));
+    let _agent = only_at_nord(&scene, "anna", "dataport", &nord);
+    std::fs::write(scene.cli.path("mail.env"), "password=first\n").unwrap();
+    let set = "secret set mail --workload fach --from-env-file mail.env --to nord --to sued --yes";
+    scene.run("anna", set).expect(0);
+
+    exclude(&scene, "site sued");
+    scene.until("audit list", |said| said.out.contains("opened the database of fach"));
+    assert_eq!(nord.closings(), 0);
 }

@@ -4,6 +4,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 
+use verbund_identity::{Genesis, sha256};
 use verbund_kit::{Ports, Process, Said, Site, SiteNetwork, UserCli, WAIT_TIMEOUT};
 
 pub const RAFT: &str = "raft: {heartbeatMs: 100, electionMinMs: 400, electionMaxMs: 800}";
@@ -97,11 +98,17 @@ pub fn join(cli: &UserCli, site: &Site, land: &str) -> Process {
 /// Founds a federation at nord, where dataport runs software, and admits sued, which akdb operates.
 /// Both coordinators, `one` and `two`, must agree.
 pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Process; 2]) {
+    two_sites_at(cli, verbund_machine::FORMAT)
+}
+
+/// Like [`two_sites`], at this log format.
+pub fn two_sites_at(cli: &UserCli, format: u32) -> ([Site; 2], [Process; 2]) {
     let coordinators =
         [cli.new_key("coordinator", "c1").unwrap(), cli.new_key("coordinator", "c2").unwrap()];
     let anna = cli.new_key("user", "anna").unwrap();
     let (nord, sued) = (new_site(cli, "nord"), new_site(cli, "sued"));
     nord.found(cli, ("anna", anna.as_str()), &coordinators, 2, &["--timings", "quick"]).unwrap();
+    change_genesis(cli, |genesis| Genesis { format, ..genesis });
     let at_nord = nord.serve(cli).unwrap();
     for (context, key) in [("one", "c1"), ("two", "c2"), ("anna", "anna")] {
         nord.add_context(cli, context, key).unwrap();
@@ -116,6 +123,21 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Process; 2]) {
     sued.add_context(cli, "bert", "bert").unwrap();
     cli.until(&["--context", "bert", "get", "sites"], |said| said.code == 0);
     ([nord, sued], [at_nord, at_sued])
+}
+
+/// Changes the genesis document of nord before its first start.
+pub fn change_genesis(cli: &UserCli, change: impl FnOnce(Genesis) -> Genesis) {
+    let path = cli.path("nord/data/genesis.json");
+    let (genesis, id) = Genesis::from_bytes(&std::fs::read(&path).unwrap()).unwrap();
+    let changed = change(genesis).to_bytes();
+    std::fs::write(&path, &changed).unwrap();
+
+    let (old, new) = (id.to_string(), sha256(&changed).to_string());
+    let files = ["nord/data/enrolment.json", ".config/verbund/contexts.yaml"];
+    for file in files.map(|file| cli.path(file)).iter().filter(|file| file.exists()) {
+        let text = std::fs::read_to_string(file).unwrap();
+        std::fs::write(file, text.replace(&old, &new)).unwrap();
+    }
 }
 
 /// Invites a site that has its keys, and lets it join, without starting it. `more` are further

@@ -104,17 +104,13 @@ impl CommandContext<'_> {
                 self.put(check);
             }
         }
-        let closed = self.state.closed_database(&replication.workload);
-        if closed.is_some_and(|cluster| *cluster != replication.primary) {
-            self.set_closed_database(&replication.workload, None);
-        }
         self.put(replication);
     }
 
     pub(super) fn delete_replication(&mut self, workload: &WorkloadName) {
         self.delete::<Replication>(workload);
         self.delete::<DatabaseCheck>(workload);
-        self.set_closed_database(workload, None);
+        self.state.set_database_closed(workload, false);
     }
 
     /// Writes into the incident of a failover which rows the new primary may lack, if that is

@@ -51,7 +51,7 @@ impl CommandContext<'_> {
                 serve(&mut after, self.now);
             }
             DatabaseReport::Port { closed } if is_primary => {
-                is_recorded = self.set_closed_database(name, closed.then_some(cluster));
+                is_recorded = self.state.set_database_closed(name, *closed);
             }
             // No report may attach the standby to a suspect primary, or give up its database.
             _ if is_suspect => {}

@@ -146,7 +146,7 @@ impl Scene {
         }
     }
 
-    fn third(&self) -> &'static str {
+    pub fn third(&self) -> &'static str {
         CLUSTERS.into_iter().find(|one| *one != self.primary && *one != self.standby).unwrap()
     }
 }

@@ -10,6 +10,7 @@ use crate::data_copies::{with_files, with_secret};
 use crate::databases::{CLUSTERS, Scene, drill, site_of, with_data};
 use crate::exclusions::{exclude, site_order};
 use crate::scenario::{Scenario, apply, ended, restored};
+use crate::secret_exposure::{confirm, seal};
 use crate::support::build::name;
 
 use ReplicaState::{Current, Detached, Joining, Streaming};
@@ -326,6 +327,22 @@ impl Scene {
         self.report(&primary, DatabaseReport::Port { closed })
     }
 
+    fn closed_at(&self) -> Option<String> {
+        self.scenario.federation.state.closed_database(&name("w")).map(ToString::to_string)
+    }
+
+    fn exclude_third_site(&mut self) {
+        let order = site_order(&self.scenario.federation, site_of(self.third()));
+        exclude(&mut self.scenario, order);
+    }
+
+    /// Replaces the CA by one that only the sites of the two copies know.
+    fn replace_authority(&mut self) {
+        let sites = [site_of(&self.primary), site_of(&self.standby)];
+        seal(&mut self.scenario, "db-sites-ca", &sites, false);
+        self.act(confirm("db-sites-ca"));
+    }
+
     /// Returns the workload with requirements that only its standby meets.
     fn only_at_standby(&self) -> WorkloadSpec {
         let mut spec = with_data();
@@ -360,13 +377,41 @@ fn standby_cannot_report_the_port() {
 }
 
 #[test]
-fn failover_leaves_the_closed_port_behind() {
+fn new_primary_counts_as_closed_until_it_reports_its_own_port() {
     let mut scene = Scene::current();
     scene.close_port(true);
     scene.lose_primary_for_good();
-
     assert_eq!(scene.active().as_ref(), Some(&scene.standby));
-    assert_eq!(scene.scenario.federation.state.closed_database(&name("w")), None);
+    assert_eq!(scene.closed_at(), Some(scene.standby.clone()));
+
+    scene.report(&scene.standby.clone(), DatabaseReport::Port { closed: false });
+    assert_eq!(scene.closed_at(), None);
+}
+
+#[test]
+fn exclusion_holds_moves_before_the_agent_reports() {
+    let mut scene = Scene::current();
+    scene.exclude_third_site();
+    assert!(scene.refused(drill()).contains("cannot move while its database is closed"));
+
+    scene.close_port(false);
+    scene.act(drill());
+    assert_eq!(scene.active(), None);
+}
+
+#[test]
+fn exclusion_holds_no_move_at_format_8() {
+    let mut scene = synchronous(8, FailoverAuthority::Automatic);
+    scene.exclude_third_site();
+    assert_eq!(scene.closed_at(), None);
+}
+
+#[test]
+fn exclusion_of_a_site_that_knows_no_secret_holds_no_move() {
+    let mut scene = Scene::current();
+    scene.replace_authority();
+    scene.exclude_third_site();
+    assert_eq!(scene.closed_at(), None);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use verbund_identity::directive;
 use verbund_model::resource::{Millis, SignedLogEnd};
-use verbund_model::{KeyId, NodeId, SiteName};
+use verbund_model::{KeyId, NodeId, OrgName, SiteName};
 
 use super::NodeHandle;
 use crate::directive_store::HeldDirective;
@@ -43,6 +43,12 @@ impl NodeHandle {
     #[must_use]
     pub fn distrusted_sites(&self) -> BTreeSet<SiteName> {
         self.0.directive_handler.directive_store.distrusted_sites()
+    }
+
+    /// Like [`Self::distrusted_sites`], for organisations.
+    #[must_use]
+    pub fn distrusted_organisations(&self) -> BTreeSet<OrgName> {
+        self.0.directive_handler.directive_store.distrusted_organisations()
     }
 
     /// Returns why this node permanently stopped taking part under its id, if it did. A survivor

@@ -330,6 +330,17 @@ fn new_standby_gets_the_same_secrets_and_a_new_key() {
 }
 
 #[test]
+fn new_owner_gets_a_new_key() {
+    let (mut toy, mut active) = (Toy::default(), with_claim(DesiredRole::Active, 1));
+    settle(&mut toy, &active, HELD);
+    assert_eq!(sealed(&round(&mut toy, &active, HELD)), []);
+
+    let key = active.data.as_mut().unwrap().sealed.get_mut(Data::FILES_KEY).unwrap();
+    key.organisation = "former".parse().unwrap();
+    assert_eq!(sealed(&round(&mut toy, &active, HELD)), [(Data::FILES_KEY, false)]);
+}
+
+#[test]
 fn secret_of_the_source_replaces_the_local_one_until_the_application_starts() {
     for role in [DesiredRole::Standby, DesiredRole::Active] {
         let mut toy = Toy::default();

@@ -2,19 +2,19 @@
 //! server that can reject a kind.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use serde_json::{Value, json};
 use verbund_agent_core::files::protocol::CONTAINER;
-use verbund_agent_core::postgres::{CLOSED_PORT, DatabaseReading};
+use verbund_agent_core::postgres::{CLOSED_PORT, DatabaseReading, Exposure};
 use verbund_agent_core::{
     ClusterEvent, Deletion, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured,
     MirrorAnswers, Object, ObjectKey, Observed, ObservedCopy, Scope, TryOutcome,
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Postgres};
+use verbund_model::resource::{ApiKind, Millis, Postgres};
 
 use super::copiers::Volume;
 
@@ -27,6 +27,7 @@ pub struct TestCluster {
     /// True while its primary replicates to the other site.
     replicates: AtomicBool,
     is_database_closed: AtomicBool,
+    closings: AtomicUsize,
     volume: Mutex<Volume>,
     rejected: Mutex<Option<&'static str>>,
     /// Deletions wait while a test holds this lock.
@@ -66,6 +67,7 @@ impl TestCluster {
             database: Mutex::default(),
             replicates: false.into(),
             is_database_closed: false.into(),
+            closings: 0.into(),
             volume: Mutex::default(),
             rejected: Mutex::default(),
             deletions: tokio::sync::Mutex::default(),
@@ -82,6 +84,11 @@ impl TestCluster {
     /// Shows its database's Service for other sites as closed, or as open.
     pub fn set_database_closed(&self, is_closed: bool) {
         self.is_database_closed.store(is_closed, Ordering::SeqCst);
+    }
+
+    /// Returns how often the agent has tried to close that Service. It does not change the Service.
+    pub fn closings(&self) -> usize {
+        self.closings.load(Ordering::SeqCst)
     }
 
     pub fn volume(&self) -> MutexGuard<'_, Volume> {
@@ -212,6 +219,17 @@ impl Driver for TestCluster {
             metrics: Some(Ok(self.metrics(&cluster["spec"]))),
             service: Some(service),
         })
+    }
+
+    async fn close_database_port(
+        &self,
+        _: &WorkloadName,
+        _: &Postgres,
+        _: &Exposure,
+        _: Millis,
+    ) -> Result<Option<Millis>, ApiError> {
+        self.closings.fetch_add(1, Ordering::SeqCst);
+        Ok(None)
     }
 
     async fn measure(&self) -> Result<Measured, ApiError> {

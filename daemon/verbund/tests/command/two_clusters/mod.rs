@@ -21,7 +21,7 @@ use verbund_tls::Dialer;
 
 pub use self::driver::TestCluster;
 pub use self::page::Page;
-use crate::sites::{admit, new_site, two_sites};
+use crate::sites::{admit, new_site, two_sites_at};
 
 pub struct Scene {
     pub daemons: Vec<Process>,
@@ -45,8 +45,12 @@ impl Scene {
     /// Registers the clusters `nord-1` and `sued-1`. anna runs nord and the workloads, and bert
     /// runs sued.
     pub fn new() -> Self {
+        Self::at_format(verbund_machine::FORMAT)
+    }
+
+    pub fn at_format(format: u32) -> Self {
         let cli = UserCli::temporary().unwrap();
-        let (sites, daemons) = two_sites(&cli);
+        let (sites, daemons) = two_sites_at(&cli, format);
         let scene = Self { daemons: daemons.into(), sites, cli };
 
         scene.run("anna", "create role anna softwarebetreiber --org dataport").expect(0);
