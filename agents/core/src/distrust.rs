@@ -25,8 +25,8 @@ pub struct Distrust {
     pub changed: BTreeSet<SecretName>,
     /// True if the log waits for the time at which this standby stopped copying.
     pub awaits_cut_off: bool,
-    /// True if the log counts this primary's database as closed to other sites.
-    pub is_database_closed: bool,
+    /// The log index since which this primary's database counts as closed to other sites.
+    pub closed_since: Option<u64>,
 }
 
 impl Distrust {

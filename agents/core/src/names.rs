@@ -146,7 +146,7 @@ pub const RELEASE: &str = "verbund.de/release";
 /// rendering of its chart. A change of those alone is not a release.
 pub const GENERATED: &str = "verbund.de/generated";
 /// Name of the Secret that records releases and their hooks.
-pub const HOOKS: &str = "verbund-hooks";
+pub const HOOKS: &str = verbund_model::resource::Data::HOOKS;
 
 /// Name of the ResourceQuota in each namespace.
 pub const QUOTA: &str = "verbund";

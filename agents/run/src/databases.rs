@@ -197,7 +197,7 @@ async fn look<D: Driver>(
 
     // After an exclusion, the log counts the port as closed before the agent has closed it.
     let is_closed = is_closed(service)
-        || (copy.distrust.is_database_closed && !stays_open(driver, copy, data).await);
+        || (copy.distrust.closed_since.is_some() && !stays_open(driver, copy, data).await);
     Ok((seen, Some(Port { address: reading.address(), is_closed })))
 }
 
@@ -250,10 +250,11 @@ impl Port {
         let Some(log) = log else { return Vec::new() };
 
         let address = self.address.filter(|address| log.address(here) != Some(address));
+        let (closed, since) = (self.is_closed, copy.distrust.closed_since);
         let is_news = format >= DatabaseReport::PORT_FROM
             && log.primary == *here
-            && self.is_closed != copy.distrust.is_database_closed;
-        let port = is_news.then_some(DatabaseReport::Port { closed: self.is_closed });
+            && closed != since.is_some();
+        let port = is_news.then_some(DatabaseReport::Port { closed, since: since.unwrap_or(0) });
         address
             .map(|address| DatabaseReport::Reachable { address })
             .into_iter()

@@ -136,8 +136,8 @@ fn replacement(secret: &SecretOutline, source: &Source) -> String {
 pub fn copy_replacement(workload: &str, id: &str) -> String {
     match id {
         Data::FILES_KEY => t!("secret-rotate-key", workload = workload),
-        id if id.starts_with(Data::CONFIG_MAP) => {
-            t!("secret-rotate-config-map", workload = workload, name = Data::object_of(id).1)
+        id if !Data::is_owners_secret(id) => {
+            t!("secret-rotate-harmless", workload = workload, name = Data::object_of(id).1)
         }
         name => {
             let copy = listed(Data::sealed_name(name));

@@ -110,7 +110,7 @@ impl State {
     pub fn impact(&self, order: &DirectiveAction, now: Millis) -> Impact {
         let reach = self.reach(order);
         let mut after = self.without(&reach, Standing::Excluded);
-        after.close_databases_known_to(&reach);
+        after.close_databases_known_to(&reach, self.applied().index);
         let named = order.keys();
 
         Impact {

@@ -12,7 +12,7 @@ use crate::action::{Act, Why};
 use crate::content::Content;
 use crate::copied::{self, Copied};
 use crate::deletion::Deletion;
-use crate::desired::{DesiredCopy, DesiredData, DesiredRole};
+use crate::desired::{DesiredCopy, DesiredData, DesiredRole, SealedCopy};
 use crate::facts::Facts;
 use crate::files::{self, Copier, jobs, volumes};
 use crate::manifest::{self, Manifest};
@@ -78,15 +78,16 @@ impl Work<'_> {
             let (copied, live) =
                 (Copied::find(wanted, name), observed.live(&copied::key(copy, name)));
             let from = log.secrets.get(name).map(|secret| &secret.from);
-            let is_sealed = from == Some(here)
-                && wanted.sealed.get(name).is_some_and(|sealed| sealed.has_recipients);
+            // After a takeover, only the new owner can replace her own Secrets.
+            let is_current = |sealed: &SealedCopy| {
+                sealed.has_recipients
+                    && (sealed.organisation == copy.organisation || Data::is_owners_secret(name))
+            };
+            let is_sealed = from == Some(here) && wanted.sealed.get(name).is_some_and(is_current);
             let (is_key, is_foreign) =
                 (name == Data::FILES_KEY, from.is_some_and(|from| from != here));
 
-            let is_taken_over =
-                wanted.sealed.get(name).is_some_and(|one| one.organisation != copy.organisation);
-
-            let mut acts = if is_key && is_source && (!is_sealed || is_taken_over) {
+            let mut acts = if is_key && is_source && !is_sealed {
                 // Each pair of sites gets its own key, and so does each owner.
                 let act =
                     Act::SealSecret { name: name.to_owned(), content: None, same_values: false };
@@ -247,8 +248,8 @@ fn seal(
     }
 
     // In doubt, the sites that could open the last revision know these values. Those of a
-    // ConfigMap are not secret, so nobody must replace them after an exclusion.
-    let is_secret = !name.starts_with(Data::CONFIG_MAP);
+    // ConfigMap or of the record of hooks are not secret, so nobody must replace them.
+    let is_secret = Data::is_owners_secret(&name);
     let same_values = is_secret && is_in_log && old.is_none_or(|old| content.is_known_from(&old));
     Some(Act::SealSecret { name, content: Some(content), same_values })
 }

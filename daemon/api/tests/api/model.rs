@@ -437,7 +437,7 @@ fn database_reports() -> Vec<DatabaseReport> {
         DatabaseReport::Standby { round: 1, state: ReplicaState::Joining },
         DatabaseReport::Demoted { epoch: 1, token: "t".into() },
         DatabaseReport::Discarded { lineage: 1 },
-        DatabaseReport::Port { closed: true },
+        DatabaseReport::Port { closed: true, since: 0 },
         DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Small }),
         DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Since(1) }),
         DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Unknown }),

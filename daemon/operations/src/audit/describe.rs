@@ -383,10 +383,10 @@ fn database_told(
             Measurement::Upgrading { .. } => t!("did-database-upgrading", workload = workload),
             Measurement::Settings { .. } => t!("did-database-settings", workload = workload),
         },
-        DatabaseReport::Port { closed: true } => {
+        DatabaseReport::Port { closed: true, .. } => {
             t!("did-database-closed", workload = workload, cluster = cluster)
         }
-        DatabaseReport::Port { closed: false } => {
+        DatabaseReport::Port { closed: false, .. } => {
             t!("did-database-opened", workload = workload, cluster = cluster)
         }
         DatabaseReport::Demoted { .. } => {

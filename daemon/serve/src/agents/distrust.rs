@@ -46,7 +46,7 @@ pub fn of(state: &State, excluded: &Excluded, workload: &Workload, here: &Cluste
         exposed: exposed.iter().map(|(one, _)| one.name.clone()).collect(),
         changed: changed.map(|(one, _)| one.name.clone()).collect(),
         awaits_cut_off: state.awaits_cut_off(name, here),
-        is_database_closed: state.closed_database(name) == Some(here),
+        closed_since: state.database_closed_since(name).filter(|_| source == Some(here)),
     }
 }
 
@@ -59,7 +59,7 @@ enum Known {
 /// Returns what excluded members know of a secret, if anything.
 fn knowledge(state: &State, excluded: &Excluded, secret: &SealedSecret) -> Option<Known> {
     let is_excluded_site = |site| excluded.has_site(state, site);
-    // No owner chooses the key for files. Only her pods can read it, and so they can read the files.
+    // The agent generates the key for files. The owner's pods can read the files anyway.
     let is_excluded_owner = |owner| {
         excluded.has_organisation(state, owner)
             && Data::sealed_name(Data::FILES_KEY).as_ref() != Some(&secret.name)

@@ -50,7 +50,7 @@ did-database-upgrading = trennte den Standby von { $workload } für eine neue Ha
 did-database-settings = meldete, ob alle Commits von { $workload } auf den Standby warten
 did-database-demoted = hat gemeldet, dass die Datenbank von { $workload } auf { $cluster } für einen geplanten Umzug gestoppt ist
 did-database-closed = hat die Datenbank von { $workload } auf { $cluster } für andere Standorte geschlossen
-did-database-opened = hat die Datenbank von { $workload } auf { $cluster } wieder für andere Standorte geöffnet
+did-database-opened = hat gemeldet, dass die Datenbank von { $workload } auf { $cluster } für andere Standorte offen ist
 did-database-discarded = hat die Datenbank von { $workload } auf { $cluster } verworfen, um sie neu zu kopieren
 
 rows-all = Die Datenbank auf { $cluster } hat jede bestätigte Zeile.

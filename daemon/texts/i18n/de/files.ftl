@@ -186,7 +186,7 @@ clear-done-forgotten = Der Verbund erwartet auf { $cluster } keine Dateien von {
 
 secret-copies = Ein Geheimnis namens copy-of-NAME ist das Secret NAME aus data.secrets, das der Agent des aktiven Clusters für den Standby versiegelt hat; copy-of-configmap-NAME stammt aus data.configMaps. Ändern Sie es im Cluster. copy-of-verbund-files ist der Schlüssel, der Dateien zwischen den Standorten schützt.
 secret-rotate-copy = { $workload }: Ersetzen Sie das Secret { $secret } im aktiven Cluster. Hat cert-manager oder CloudNativePG es ausgestellt, genügt es, es mit kubectl zu löschen. Der Agent versiegelt dann die neuen Werte. Die Anwendung kann ausfallen, bis sie diese hat: Prüfen Sie vorher, ob sie die alten in einer Datei hält, und starten Sie danach ihre Pods neu. Bestätigen Sie dann die neuen Werte mit „verbund secret confirm-replaced { $copy } --workload { $workload }“.
-secret-rotate-key = { $workload }: Den Schlüssel für Dateien ersetzt der Agent selbst, sobald das Fachverfahren ohne den ausgeschlossenen Standort läuft.
+secret-rotate-key = { $workload }: Den Schlüssel für Dateien ersetzt der Agent selbst, sobald das Fachverfahren ohne das ausgeschlossene Mitglied läuft.
 
 page-files-of = Dateien von { $workload }
 page-kept-files = Aufbewahrte Dateien

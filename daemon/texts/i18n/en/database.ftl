@@ -50,7 +50,7 @@ did-database-upgrading = detached the standby of { $workload } for a major upgra
 did-database-settings = reported whether all commits of { $workload } wait for the standby
 did-database-demoted = reported that the database of { $workload } on { $cluster } has stopped for a planned move
 did-database-closed = closed the database of { $workload } on { $cluster } to other sites
-did-database-opened = opened the database of { $workload } on { $cluster } to other sites again
+did-database-opened = reported that the database of { $workload } on { $cluster } is open to other sites
 did-database-discarded = discarded the database of { $workload } on { $cluster }, to copy it again
 
 rows-all = The database on { $cluster } has every acknowledged row.

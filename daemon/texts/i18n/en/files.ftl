@@ -186,7 +186,7 @@ clear-done-forgotten = The federation no longer expects files of { $workload } o
 
 secret-copies = A secret named copy-of-NAME is the Secret NAME from data.secrets, which the active cluster's agent has sealed for the standby; copy-of-configmap-NAME is from data.configMaps. Change it in the cluster. copy-of-verbund-files is the key that protects files between the sites.
 secret-rotate-copy = { $workload }: replace the Secret { $secret } in the active cluster. If cert-manager or CloudNativePG has issued it, deleting it with kubectl is enough. The agent then seals the new values. The application may fail until it has them: first check whether it keeps the old ones in a file, and restart its pods afterwards. Then confirm the new values with "verbund secret confirm-replaced { $copy } --workload { $workload }".
-secret-rotate-key = { $workload }: the agent replaces the key for files by itself, as soon as the workload runs without the excluded site.
+secret-rotate-key = { $workload }: the agent replaces the key for files by itself, as soon as the workload runs without the excluded member.
 
 page-files-of = Files of { $workload }
 page-kept-files = Kept files

@@ -8,6 +8,8 @@ use verbund_kit::until_true;
 use crate::checklist::{exclude, has};
 use crate::two_clusters::{Page, RunningAgent, Scene, TestCluster, workload};
 
+const IS_OPEN: &str = "database of fach on nord-1 is open";
+
 /// Returns a workload with the database `db`, and these objects.
 pub fn with_database(objects: &[Value]) -> Value {
     let cluster = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
@@ -206,7 +208,7 @@ fn closed_database_moves_only_after_it_has_opened() {
     assert_eq!(get(&scene, "placements fach")["status"]["target"], Value::Null);
 
     nord.set_database_closed(false);
-    scene.until("audit list", |said| said.out.contains("opened the database of fach"));
+    scene.until("audit list", |said| said.out.contains(IS_OPEN));
     scene.run("anna", "move fach --to sued-1 --yes --no-wait").expect(0);
 }
 
@@ -239,7 +241,7 @@ fn database_of_an_excluded_owner_is_closed() {
     // The Service is still open, and the agent has sampled it between these attempts.
     until_true("the agent does not close the port", || nord.closings() >= 6);
     let log = scene.run("one", "audit list").expect(0).out;
-    assert!(!log.contains("opened the database"), "{log}");
+    assert!(!log.contains(IS_OPEN), "{log}");
 }
 
 #[test]
@@ -252,6 +254,6 @@ fn database_stays_open_if_the_excluded_site_knows_only_another_secret() {
     scene.run("anna", set).expect(0);
 
     exclude(&scene, "site sued");
-    scene.until("audit list", |said| said.out.contains("opened the database of fach"));
+    scene.until("audit list", |said| said.out.contains(IS_OPEN));
     assert_eq!(nord.closings(), 0);
 }

@@ -9,13 +9,14 @@ use verbund_model::resource::{
 use verbund_model::{ClusterName, Refusal, TicketName, WorkloadName, phrase};
 use verbund_planner::{Request, plan};
 
-use crate::command_context::conflict;
+use crate::command_context::{CommandContext, conflict};
 use crate::state::State;
 use crate::table::Row;
 
-/// Exists from an exclusion or a report of a closed port, until the primary reports an open one.
+/// The mark of a database that counts as closed. It has the log index of the last exclusion that
+/// concerns the database, or of the report of its closed port.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ClosedDatabase;
+pub(crate) struct ClosedDatabase(u64);
 
 impl Row for ClosedDatabase {
     const TAG: u8 = 101;
@@ -23,16 +24,15 @@ impl Row for ClosedDatabase {
 }
 
 impl State {
-    /// Returns the primary of a workload's database, if it counts as closed to other sites.
+    /// Returns the log index since which a workload's database counts as closed to other sites.
     #[must_use]
-    pub fn closed_database(&self, workload: &WorkloadName) -> Option<&ClusterName> {
-        let is_closed = self.tables.closed_databases.contains(workload);
-        self.replication(workload).filter(|_| is_closed).map(|held| &held.value.primary)
+    pub fn database_closed_since(&self, workload: &WorkloadName) -> Option<u64> {
+        self.tables.closed_databases.get(workload).map(|row| row.0)
     }
 
-    /// Counts each database as closed whose agent may close it because of these members. Only the
-    /// agent can see which secrets have a password of the database.
-    pub(crate) fn close_databases_known_to(&mut self, reach: &Distrust) {
+    /// Marks each database that its agent may close because of these members. Only the agent can
+    /// see which secrets have a password of the database.
+    pub(crate) fn close_databases_known_to(&mut self, reach: &Distrust, index: u64) {
         if self.format() < DatabaseReport::PORT_FROM {
             return;
         }
@@ -52,24 +52,18 @@ impl State {
         let databases = self.tables.replications.iter().map(|(_, held)| &held.value);
         let names = Vec::from_iter(databases.filter(may_close).map(|one| one.workload.clone()));
         for name in &names {
-            self.set_database_closed(name, true);
+            self.set_closed_since(name, Some(index));
         }
     }
 
-    /// Returns true if that is news.
-    pub(super) fn set_database_closed(&mut self, workload: &WorkloadName, is_closed: bool) -> bool {
+    pub(super) fn set_closed_since(&mut self, workload: &WorkloadName, index: Option<u64>) {
         let rows = &mut self.tables.closed_databases;
-        if rows.contains(workload) == is_closed {
-            return false;
-        }
-
-        if is_closed {
-            rows.put(workload.clone(), ClosedDatabase);
+        if let Some(index) = index {
+            rows.put(workload.clone(), ClosedDatabase(index));
         } else {
             rows.take(workload);
         }
-        self.index.inventory.set_database_closed(workload, is_closed);
-        true
+        self.index.inventory.set_database_closed(workload, index.is_some());
     }
 
     /// Fails if a change asks for a move that a closed database would hold back. A move that was
@@ -81,9 +75,9 @@ impl State {
         change: &TicketName,
     ) -> Result<(), Refusal> {
         let name = &new.name;
-        let Some((primary, old)) = self.closed_database(name).zip(self.workload(name)) else {
-            return Ok(());
-        };
+        let closed = self.replication(name).filter(|_| self.database_closed_since(name).is_some());
+        let primary = closed.map(|held| &held.value.primary);
+        let Some((primary, old)) = primary.zip(self.workload(name)) else { return Ok(()) };
 
         let leaves = |workload: &Workload| {
             let mut inventory = self.inventory_with(workload, change);
@@ -101,5 +95,23 @@ impl State {
             return Err(conflict(phrase::change_moves_closed_database(name)));
         }
         Ok(())
+    }
+}
+
+impl CommandContext<'_> {
+    /// Records the primary's report of its port. Returns true if that changes the mark.
+    pub(super) fn record_port(
+        &mut self,
+        workload: &WorkloadName,
+        closed: bool,
+        since: u64,
+    ) -> bool {
+        let mark = match self.state.database_closed_since(workload) {
+            None if closed => Some(self.index),
+            Some(index) if !closed && index == since => None,
+            _ => return false,
+        };
+        self.state.set_closed_since(workload, mark);
+        true
     }
 }

@@ -110,7 +110,7 @@ impl CommandContext<'_> {
     pub(super) fn delete_replication(&mut self, workload: &WorkloadName) {
         self.delete::<Replication>(workload);
         self.delete::<DatabaseCheck>(workload);
-        self.state.set_database_closed(workload, false);
+        self.state.set_closed_since(workload, None);
     }
 
     /// Writes into the incident of a failover which rows the new primary may lack, if that is

@@ -28,7 +28,7 @@ impl CommandContext<'_> {
     pub(crate) fn exclude(&mut self, reach: &Distrust, directive: Hash) {
         self.distrust(reach, directive);
         self.dismiss(reach, Standing::Excluded);
-        self.state.close_databases_known_to(reach);
+        self.state.close_databases_known_to(reach, self.index);
         self.move_workloads_away(&reach.sites);
     }
 

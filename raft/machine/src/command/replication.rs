@@ -50,8 +50,8 @@ impl CommandContext<'_> {
             {
                 serve(&mut after, self.now);
             }
-            DatabaseReport::Port { closed } if is_primary => {
-                is_recorded = self.state.set_database_closed(name, *closed);
+            DatabaseReport::Port { closed, since } if is_primary => {
+                is_recorded = self.record_port(name, *closed, *since);
             }
             // No report may attach the standby to a suspect primary, or give up its database.
             _ if is_suspect => {}

@@ -323,12 +323,16 @@ fn outage_doubts_copied_secrets_too() {
 
 impl Scene {
     fn close_port(&mut self, closed: bool) -> bool {
-        let primary = self.primary.clone();
-        self.report(&primary, DatabaseReport::Port { closed })
+        self.report(&self.primary.clone(), self.port(closed))
     }
 
-    fn closed_at(&self) -> Option<String> {
-        self.scenario.federation.state.closed_database(&name("w")).map(ToString::to_string)
+    /// Returns the report of an agent that has the current state.
+    fn port(&self, closed: bool) -> DatabaseReport {
+        DatabaseReport::Port { closed, since: self.closed_since().unwrap_or(0) }
+    }
+
+    fn closed_since(&self) -> Option<u64> {
+        self.scenario.federation.state.database_closed_since(&name("w"))
     }
 
     fn exclude_third_site(&mut self) {
@@ -373,7 +377,7 @@ fn standby_cannot_report_the_port() {
     let mut scene = Scene::current();
     scene.close_port(true);
     let standby = scene.standby.clone();
-    assert!(!scene.report(&standby, DatabaseReport::Port { closed: false }));
+    assert!(!scene.report(&standby, scene.port(false)));
 }
 
 #[test]
@@ -382,10 +386,10 @@ fn new_primary_counts_as_closed_until_it_reports_its_own_port() {
     scene.close_port(true);
     scene.lose_primary_for_good();
     assert_eq!(scene.active().as_ref(), Some(&scene.standby));
-    assert_eq!(scene.closed_at(), Some(scene.standby.clone()));
+    assert!(scene.closed_since().is_some());
 
-    scene.report(&scene.standby.clone(), DatabaseReport::Port { closed: false });
-    assert_eq!(scene.closed_at(), None);
+    scene.report(&scene.standby.clone(), scene.port(false));
+    assert_eq!(scene.closed_since(), None);
 }
 
 #[test]
@@ -400,10 +404,21 @@ fn exclusion_holds_moves_before_the_agent_reports() {
 }
 
 #[test]
+fn report_from_before_an_exclusion_opens_no_database() {
+    let mut scene = Scene::current();
+    scene.close_port(true);
+    let delayed = scene.port(false);
+
+    scene.exclude_third_site();
+    assert!(!scene.report(&scene.primary.clone(), delayed));
+    assert!(scene.refused(drill()).contains("cannot move while its database is closed"));
+}
+
+#[test]
 fn exclusion_holds_no_move_at_format_8() {
     let mut scene = synchronous(8, FailoverAuthority::Automatic);
     scene.exclude_third_site();
-    assert_eq!(scene.closed_at(), None);
+    assert_eq!(scene.closed_since(), None);
 }
 
 #[test]
@@ -411,7 +426,7 @@ fn exclusion_of_a_site_that_knows_no_secret_holds_no_move() {
     let mut scene = Scene::current();
     scene.replace_authority();
     scene.exclude_third_site();
-    assert_eq!(scene.closed_at(), None);
+    assert_eq!(scene.closed_since(), None);
 }
 
 #[test]

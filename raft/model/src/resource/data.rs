@@ -54,13 +54,15 @@ pub struct SnapshotClaim {
 impl Data {
     /// Name of the Secret with the key that protects files on their way between sites.
     pub const FILES_KEY: &str = "verbund-files";
+    /// Name of the Secret in which the agent records which hooks have run.
+    pub const HOOKS: &str = "verbund-hooks";
     /// A copied object has an id: the name of a Secret, or this prefix and the name of a ConfigMap.
     pub const CONFIG_MAP: &str = "configmap/";
 
     /// Returns true if the copied object with this id is a Secret, and the agent has not created it.
     #[must_use]
     pub fn is_owners_secret(id: &str) -> bool {
-        id != Self::FILES_KEY && !id.starts_with(Self::CONFIG_MAP)
+        ![Self::FILES_KEY, Self::HOOKS].contains(&id) && !id.starts_with(Self::CONFIG_MAP)
     }
 
     #[must_use]

@@ -254,11 +254,14 @@ pub enum DatabaseReport {
     },
     /// A measurement of the database.
     Measured(Measurement),
-    /// The primary has closed its port for other sites after an exclusion, or has opened it again.
+    /// The primary's port for other sites is closed after an exclusion, or is open and may stay so.
     /// Needs log format 9.
     Port {
         /// Whether the port is closed.
         closed: bool,
+        /// The log index since which the agent has seen the database count as closed, or 0. After
+        /// a later exclusion, a report of an open port has no effect.
+        since: u64,
     },
 }
 

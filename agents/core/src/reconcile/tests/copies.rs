@@ -330,14 +330,24 @@ fn new_standby_gets_the_same_secrets_and_a_new_key() {
 }
 
 #[test]
-fn new_owner_gets_a_new_key() {
+fn agent_replaces_only_its_own_secrets_after_a_takeover() {
     let (mut toy, mut active) = (Toy::default(), with_claim(DesiredRole::Active, 1));
     settle(&mut toy, &active, HELD);
+    let wanted = active.data.as_mut().unwrap();
+    wanted.data.secrets.insert(Data::HOOKS.to_owned());
+    wanted.room.insert(Data::HOOKS.to_owned(), 100_000);
+    for name in ["db-app", Data::HOOKS] {
+        toy.objects.insert(copied::key(&active, name), secret("one"));
+        seal(&mut active, name, "alpha", &Content::of(&secret("one")));
+    }
     assert_eq!(sealed(&round(&mut toy, &active, HELD)), []);
 
-    let key = active.data.as_mut().unwrap().sealed.get_mut(Data::FILES_KEY).unwrap();
-    key.organisation = "former".parse().unwrap();
-    assert_eq!(sealed(&round(&mut toy, &active, HELD)), [(Data::FILES_KEY, false)]);
+    let all = active.data.as_mut().unwrap().sealed.values_mut();
+    all.for_each(|one| one.organisation = "former".parse().unwrap());
+    assert_eq!(
+        sealed(&round(&mut toy, &active, HELD)),
+        [(Data::HOOKS, false), (Data::FILES_KEY, false)]
+    );
 }
 
 #[test]
