@@ -83,13 +83,7 @@ pub fn hint(item: &Item, excluded: &Excluded) -> String {
         What::Key { user, .. } => t!("checklist-key-other", user = user.as_str()),
         What::LaterKey { user, .. } => t!("checklist-later-key-hint", user = user.as_str()),
         What::OrderKey => t!("checklist-order-key-hint"),
-        What::Secret { secret, source } => {
-            let is_resealed = source.needs_confirmation(secret)
-                && secret.recipients.is_disjoint(&excluded.sites)
-                && !secret.exposed.is_disjoint(&excluded.sites);
-            let resealed = is_resealed.then(|| t!("checklist-secret-resealed"));
-            Vec::from_iter([replacement(secret, source)].into_iter().chain(resealed)).join(" ")
-        }
+        What::Secret { secret, source } => secret_hint(secret, source, excluded),
         What::Access { is_by_hand: true, .. } => t!("checklist-access-by-hand"),
         What::Access { is_known: true, .. } => t!("checklist-access-known"),
         What::Access { order, .. } => t!("checklist-access-outdated", order = order.as_str()),
@@ -116,6 +110,25 @@ fn extent(duty: Duty) -> String {
         Duty::Credentials => t!("checklist-credentials-hint"),
         Duty::Data => t!("checklist-data-hint"),
     }
+}
+
+fn secret_hint(secret: &SecretOutline, source: &Source, excluded: &Excluded) -> String {
+    let is_taken_over = !secret.owners.is_disjoint(&excluded.organisations);
+    let document = (is_taken_over && matches!(source, Source::Bundle | Source::Manifests))
+        .then(|| t!("checklist-secret-document", workload = secret.workload.as_str()));
+
+    // A secret has several owners only once a later one has changed it.
+    let is_resealed = source.needs_confirmation(secret)
+        && secret.recipients.is_disjoint(&excluded.sites)
+        && if is_taken_over {
+            secret.owners.len() > 1
+        } else {
+            !secret.exposed.is_disjoint(&excluded.sites)
+        };
+    let resealed = is_resealed.then(|| t!("checklist-secret-resealed"));
+
+    let all = [replacement(secret, source)].into_iter().chain(document).chain(resealed);
+    Vec::from_iter(all).join(" ")
 }
 
 fn replacement(secret: &SecretOutline, source: &Source) -> String {

@@ -50,7 +50,7 @@ mod tests {
             "amounts": {}, "excluded": [],
             "database": { "data": { "postgres": "db" }, "synchronous": true, "replication": replication,
                 "measuring": { "check": null, "standbyHasLease": true } },
-            "distrust": { "clusters": ["a"], "excluded": [], "source": "a", "hasExcludedStandby": false, "exposed": [], "changed": [], "awaitsCutOff": true, "isDatabaseClosed": false } });
+            "distrust": { "clusters": ["a"], "excluded": [], "source": "a", "hasExcludedStandby": false, "exposed": [], "changed": [], "awaitsCutOff": true, "closedSince": null } });
 
         let mut copy = Arc::new(serde_json::from_value(copy).unwrap());
         without_distrust(&mut copy);

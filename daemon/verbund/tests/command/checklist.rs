@@ -273,6 +273,7 @@ fn organisation_never_returns(scene: &Scene, nord: &TestCluster) {
     let set = scene.run("anna", &reseal.replace("reseal", "set")).expect(0);
     has(&set, &["akdb, sued2 knew earlier values", "verbund secret confirm-replaced key"]);
     has(&scene.run("anna", "get secrets --to-rotate").expect(3), &["former owner"]);
+    has(&scene.run("anna", "describe exclusion 2"), &["only the confirmation is left"]);
     assert!(open(scene, 2).iter().any(|item| item["id"] == "secret/amt.key"));
 
     write(scene, "amt.key.password", "third");
@@ -419,6 +420,7 @@ fn change_one_of_two_secrets(padding: &str) {
     exclude(&scene, "site sued");
     until_true("the checklist lacks the secret", is_open);
     has(&paste(&scene, "anna", confirm).expect(1), &["sued knows the present values"]);
+    Page::open(&scene.cli).shows("/workloads/kfz/secrets", "Secrets among the manifests");
 
     has(&apply("second"), &["sued knew earlier values", confirm]);
     assert!(is_open(), "sued knows the password in db");

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_model::WorkloadName;
-use verbund_model::resource::{SealedSecret, Workload};
+use verbund_model::resource::{Bundle, SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_operations::action::Risk as _;
 use verbund_operations::members::former::Former;
@@ -14,6 +14,7 @@ use verbund_operations::workloads::files::{copied_secret, explain_copies};
 use verbund_operations::workloads::secret::setting::{self, Request, Risk, Values};
 use verbund_operations::workloads::secret::{recipients, replacement, values};
 use verbund_texts::{listed, t};
+use verbund_view::checklist::copy_replacement;
 use verbund_view::secrets;
 
 use crate::WebUi;
@@ -106,7 +107,17 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
 fn exposure(former: &Former, secret: &SealedSecret) -> Option<Block> {
     let members = Some(former.knowing(secret)).filter(|all| !all.is_empty())?;
     let title = t!("page-secret-exposed", secret = secret.name.as_str(), members = listed(members));
-    Some(Block::Alert { tone: Tone::Warning, title, lines: Vec::new() })
+
+    let workload = secret.workload.as_str();
+    let edit = || Cell::link(t!("page-change-this"), documents::editing(Kind::Workload, workload));
+    let lines = if Bundle::is_name(secret.name.as_str()) {
+        vec![t!("bundle-exposed", workload = workload).into(), edit()]
+    } else if SealedSecret::is_of_manifests(&secret.name) {
+        vec![t!("checklist-secret-manifests").into(), edit()]
+    } else {
+        Vec::from_iter(copied_secret(secret).map(|id| copy_replacement(workload, &id).into()))
+    };
+    Some(Block::Alert { tone: Tone::Warning, title, lines })
 }
 
 /// Returns the form for a secret that a former member may know, but can no longer open.
