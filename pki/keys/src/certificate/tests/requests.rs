@@ -152,15 +152,12 @@ fn request_signed_by_another_key_is_refused() {
     let signature = |der: &[u8]| {
         X509CertificationRequest::from_der(der).unwrap().1.signature_value.data.to_vec()
     };
-    let mine = key(Algorithm::P256);
-    let stolen = csr_for_leaf(&*mine).unwrap();
-    let own = signature(&stolen);
-    // ECDSA signatures vary in length, so try until one has the same length.
-    let forged = std::iter::repeat_with(|| csr_for_leaf(&*key(Algorithm::P256)).unwrap())
-        .take(200)
-        .find(|other| signature(other).len() == own.len())
-        .map(|other| [&stolen[..stolen.len() - own.len()], &signature(&other)[..]].concat())
+    let request = || csr_for_leaf(&*key(Algorithm::P256)).unwrap();
+    // ECDSA signatures vary in length, and some lengths are rare. So each try has two new requests.
+    let (stolen, other) = std::iter::repeat_with(|| (request(), signature(&request())))
+        .find(|(stolen, other)| signature(stolen).len() == other.len())
         .unwrap();
+    let forged = [&stolen[..stolen.len() - other.len()], &other[..]].concat();
     assert!(ProvenKey::from_csr(&stolen).is_ok(), "positive control");
     assert_eq!(ProvenKey::from_csr(&forged).unwrap_err(), CsrError::Proof);
 }
