@@ -517,7 +517,7 @@ sentences! {
     data_is_suspect(workload, cluster) "the data of workload {workload} is at cluster {cluster}, whose site is suspended or excluded, so nothing is copied from there; \"verbund failover\" starts the standby's copy";
     order_not_recorded(workload, cluster) "the audit log does not have this order to delete data of workload {workload} at cluster {cluster}; submit the command deleteData first, as \"verbund delete data\" does from release 0.6 on";
     values_are_known(member, secret) "{member} knows the present values of {secret}; set new values first";
-    database_is_closed(workload) "workload {workload} cannot move while its database is closed to other sites; it opens a few minutes after its owner has replaced what \"verbund get secrets --to-rotate\" lists, if its agent runs and is updated; a workload without an owner must be taken over first";
+    database_is_closed(workload) "workload {workload} cannot move while its database is closed to other sites; the owner must replace what \"verbund get secrets --to-rotate\" lists; a running, updated agent then opens the database within a few minutes; a workload without an owner must be taken over first";
     change_moves_closed_database(workload) "this change would move workload {workload} while its database is closed to other sites; first replace what \"verbund get secrets --to-rotate\" lists, without other changes, and wait a few minutes";
     files_missing_since(cluster, since) "cluster {cluster} may lack the files written since {since}; accept the loss, or wait for the old copy";
     files_missing(cluster) "cluster {cluster} does not have a complete copy of the files; accept the loss, or wait for the old copy";
